@@ -7,15 +7,15 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Reference to a file, to be kept as a property of an item. The file follows the item to other devices.</summary>
+/// <summary>Reference to an attached file. Store it in a property of an item, and the file syncs to other devices with that item.</summary>
 /// <remarks>
-/// Its JSON has the file's key, so everybody who gets that can read the file. <see cref="ToString"/> leaves the key out.
+/// The JSON form contains the file's encryption key, so anybody who has the JSON can read the file. <see cref="ToString"/> omits the key.
 /// Source: docs/protocol/attachments.md#the-reference.
 /// </remarks>
 [JsonConverter(typeof(AttachmentConverter))]
 public sealed class Attachment : IEquatable<Attachment>
 {
-    private readonly Literal.Map _map;   // with the fields of later releases
+    private readonly Literal.Map _map;   // The whole map is stored, so that fields from later releases are preserved.
 
     private Attachment(Literal.Map map, ContentHash id, string name, long size, Attachment? preview) =>
         (_map, Id, Name, Size, Preview) = (map, id, name, size, preview);
@@ -23,28 +23,33 @@ public sealed class Attachment : IEquatable<Attachment>
     /// <summary>Id of the object that holds the encrypted file.</summary>
     public ContentHash Id { get; }
 
-    /// <summary>The file's name, as its sender gave it. For a path or a terminal take <see cref="SafeName"/>.</summary>
+    /// <summary>The file's name, as its sender gave it. Use <see cref="SafeName"/> in a path or on a terminal.</summary>
     public string Name { get; }
 
     /// <summary>The file's length in bytes.</summary>
     public long Size { get; }
 
-    /// <summary>The media type, as its sender gave it; null for none. For a web server's answer take <see cref="SafeType"/>.</summary>
+    /// <summary>The media type as the sender gave it, or null if there is none. Use <see cref="SafeType"/> in an HTTP response.</summary>
     public string? Type => _map.Text("type") is { Length: > 0 and <= TypeUnitsMax } type ? type : null;
 
-    /// <summary>A smaller picture of the file; null for none.</summary>
+    /// <summary>A thumbnail of the file, or null if there is none.</summary>
     public Attachment? Preview { get; }
 
-    /// <summary>The type of a JPEG, PNG, GIF, WebP, AVIF, sound or video; else <c>application/octet-stream</c>, so that a browser runs no script.</summary>
+    /// <summary>
+    /// The media type if it is JPEG, PNG, GIF, WebP, AVIF, audio or video.
+    /// Any other type becomes <c>application/octet-stream</c>, so that a browser runs no script.
+    /// </summary>
     public string SafeType => MediaTypes.Safe(Type);
 
-    /// <summary>The name without folders, control characters and whatever else a file system or a terminal would act on.</summary>
+    /// <summary>The file's name without folders, control characters, or other characters that a file system or a terminal would interpret.</summary>
     public string SafeName => SafeNames.Of(Name);
 
-    /// <summary>Reads a reference; false for any other value.</summary>
+    /// <summary>Reads an attachment reference from a value. Returns false if the value is not a reference.</summary>
     public static bool TryRead(Literal? value, [NotNullWhen(true)] out Attachment? attachment) => (attachment = Read(value, isPreview: false)) is not null;
 
-    /// <summary>The references in a value, at any depth. A preview comes after its picture. One that is there twice comes twice.</summary>
+    /// <summary>
+    /// Returns the attachment references in a value, at any depth, including duplicates. A preview follows the attachment that it belongs to.
+    /// </summary>
     public static IReadOnlyList<Attachment> FindIn(Literal? value)
     {
         List<Attachment>? found = null;
@@ -52,7 +57,9 @@ public sealed class Attachment : IEquatable<Attachment>
         return found ?? (IReadOnlyList<Attachment>)[];
     }
 
-    /// <summary>The reference as a value for registers, sets, logs and records. It has the key.</summary>
+    /// <summary>
+    /// Returns the reference as a value that you can store in a register, set, log or record. The value contains the file's encryption key.
+    /// </summary>
     public Literal.Map ToLiteral() => _map;
 
     /// <inheritdoc/>
@@ -64,20 +71,20 @@ public sealed class Attachment : IEquatable<Attachment>
     /// <inheritdoc/>
     public override int GetHashCode() => Id.GetHashCode();
 
-    /// <summary>Equality of all fields.</summary>
+    /// <summary>Returns whether all fields of the two references are equal.</summary>
     public static bool operator ==(Attachment? left, Attachment? right) => Equals(left, right);
 
-    /// <summary>Inequality of any field.</summary>
+    /// <summary>Returns whether the two references differ in any field.</summary>
     public static bool operator !=(Attachment? left, Attachment? right) => !Equals(left, right);
 
-    /// <summary>Name and size, without the key.</summary>
+    /// <summary>Returns the file's name and size, without the encryption key.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{SafeName} ({Size:N0} bytes)");
 
     internal byte[] Key => Convert.FromBase64String(_map.Text("key")!);
 
     internal int PieceCount => Pieces.CountOf(Size);
 
-    /// <summary>Bytes of the file that a log of so many entries holds.</summary>
+    /// <summary>Returns how many bytes of the file are stored if the attachment's log has the given number of entries.</summary>
     internal long BytesIn(long entries) => Math.Clamp((entries - 1) * Pieces.Bytes, 0, Size);
 
     internal static Attachment Of(ContentHash id, ReadOnlySpan<byte> key, string name, long size, string? type, Attachment? preview)
@@ -97,7 +104,7 @@ public sealed class Attachment : IEquatable<Attachment>
         return new(map, id, name, (long)size, isPreview ? null : Read(map["preview"], isPreview: true));
     }
 
-    // Also inside a reference, in fields that are not known here: a reference that is overlooked loses its file.
+    // Also searches inside a reference, including fields unknown to this release, because a file is deleted if its reference is overlooked.
     private static void Find(Literal? value, ref List<Attachment>? found)
     {
         if (TryRead(value, out var attachment)) (found ??= []).Add(attachment);

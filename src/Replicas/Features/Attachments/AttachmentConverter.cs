@@ -4,7 +4,7 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>An <see cref="Attachment"/> in JSON. Its fields have the same names under every naming policy.</summary>
+/// <summary>JSON converter for <see cref="Attachment"/>. The field names are the same under every naming policy.</summary>
 [EditorBrowsable(Never)] public sealed class AttachmentConverter : FormConverter<Attachment>
 {
     /// <inheritdoc/>

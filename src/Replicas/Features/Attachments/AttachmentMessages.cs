@@ -5,10 +5,10 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions for an attachment's object.</summary>
+/// <summary>Queries to the object that stores an attachment's pieces.</summary>
 internal static class AttachmentMessages
 {
-    /// <summary>A sealed piece, or with a negative number the counts alone; answers <see cref="Held"/>.</summary>
+    /// <summary>Query for one encrypted piece. A negative number requests only the piece counts. The response is <see cref="Held"/>.</summary>
     internal sealed record GetPiece(int Number) : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at)
@@ -22,6 +22,8 @@ internal static class AttachmentMessages
         }
     }
 
-    /// <summary>Number of pieces in all, and of those that are here; the piece that was asked for, if it is among them.</summary>
+    /// <summary>
+    /// Response with the total number of pieces, the number stored locally, and the requested encrypted piece, or null if that piece is not stored.
+    /// </summary>
     internal sealed record Held(int Pieces, int Here, byte[]? Box);
 }

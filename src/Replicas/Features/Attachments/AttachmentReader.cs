@@ -5,10 +5,10 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Reading of attachments, a piece at a time. It reads what is here; the keeper fetches.</summary>
+/// <summary>Reader of attachments, one piece at a time. It only reads the local store, and leaves downloads to <see cref="IAttachmentKeeper"/>.</summary>
 internal sealed class AttachmentReader(IAttachmentHost host)
 {
-    /// <summary>Bytes of the file that are here.</summary>
+    /// <summary>Returns how many bytes of the file are stored on this device.</summary>
     public async Task<long> HereAsync(Attachment attachment, CancellationToken cancel) =>
         attachment.BytesIn((await AskAsync(attachment, NoPiece, cancel).ConfigureAwait(false)).Here + 1);
 
@@ -16,8 +16,8 @@ internal sealed class AttachmentReader(IAttachmentHost host)
         await HereAsync(attachment, cancel).ConfigureAwait(false),
         attachment.Size == 0 || await host.Kept.IsElsewhereAsync(attachment, cancel).ConfigureAwait(false));
 
-    /// <summary>A stream of the file, once its first piece is here and opens. The file is wanted until the stream is disposed of.</summary>
-    /// <remarks>So a web server hears of a missing or broken file before it has begun its answer.</remarks>
+    /// <summary>Opens a stream of the file, once its first piece is stored and decrypts. The download has priority until the stream is disposed of.</summary>
+    /// <remarks>Waiting for the first piece lets a web server detect a missing or broken file before it starts its response.</remarks>
     public async Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel)
     {
         var stream = new AttachmentStream(this, attachment, host.Kept.Want(attachment));
@@ -33,8 +33,10 @@ internal sealed class AttachmentReader(IAttachmentHost host)
         }
     }
 
-    /// <summary>The file's bytes in a piece. It waits for as long as earlier pieces keep coming, or those of files that are ahead in the queue.</summary>
-    /// <remarks>It asks again and again: a subscription needs the object to be here, and ends when the object moves in a cluster.</remarks>
+    /// <summary>
+    /// Returns the decrypted bytes of one piece. Waits as long as earlier pieces keep arriving, or pieces of files that are ahead in the queue.
+    /// </summary>
+    /// <remarks>It polls, because a subscription needs the object to be stored already, and ends when the object moves within a cluster.</remarks>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(Attachment attachment, int piece, CancellationToken cancel)
     {
         long since = host.Time.GetTimestamp();

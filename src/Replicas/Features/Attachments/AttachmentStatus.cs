@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Whereabouts of an attachment's file.</summary>
-/// <param name="Here">Bytes that this device has. It has the whole file when they are <see cref="Attachment.Size"/>.</param>
-/// <param name="IsElsewhere">Whether another device has shown within 30 days that it has the whole file. Connected ones are asked again each day.</param>
+/// <summary>Status of an attachment: how much of the file is on this device, and whether another device has a copy.</summary>
+/// <param name="Here">The number of bytes on this device. The file is complete when this equals <see cref="Attachment.Size"/>.</param>
+/// <param name="IsElsewhere">Whether another device has confirmed a complete copy within the last 30 days. Connected devices are asked again.</param>
 public sealed record AttachmentStatus(long Here, bool IsElsewhere);

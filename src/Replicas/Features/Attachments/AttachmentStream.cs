@@ -2,10 +2,10 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Stream of an attachment's file. It can seek, holds one piece, and waits for pieces that are still coming.</summary>
+/// <summary>Read-only, seekable stream of an attached file. It buffers one piece, and waits for pieces that are still downloading.</summary>
 /// <param name="reader">Reads the pieces.</param>
 /// <param name="attachment">The file.</param>
-/// <param name="wanted">Has the file fetched until it is disposed of.</param>
+/// <param name="wanted">Keeps the download going until it is disposed of.</param>
 internal sealed class AttachmentStream(AttachmentReader reader, Attachment attachment, IDisposable wanted) : Stream
 {
     private ReadOnlyMemory<byte> _piece;
@@ -31,7 +31,7 @@ internal sealed class AttachmentStream(AttachmentReader reader, Attachment attac
         }
     }
 
-    /// <summary>Gets the piece at the position, which is before the end.</summary>
+    /// <summary>Loads the piece at the current position, which must be before the end of the file.</summary>
     public async ValueTask LoadAsync(CancellationToken cancel)
     {
         int number = (int)(_position / Pieces.Bytes);
@@ -57,7 +57,7 @@ internal sealed class AttachmentStream(AttachmentReader reader, Attachment attac
         return ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
     }
 
-    // Decoders of pictures read without awaiting.
+    // Blocking reads are supported because image decoders read synchronously.
     public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
 
     public override long Seek(long offset, SeekOrigin origin)

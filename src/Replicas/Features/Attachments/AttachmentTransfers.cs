@@ -7,13 +7,15 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Transfers of attachments, for both drivers: begins a <see cref="Visit"/>, and looks at it and at the object until the outcome is clear.</summary>
+/// <summary>
+/// Base class for attachment transfers of both drivers. It starts a <see cref="Visit"/> to a peer, and polls the visit and the object for the outcome.
+/// </summary>
 /// <remarks>
-/// The object's own sync moves the pieces. Only the pauses between looks count as silence, so a device that was busy or suspended blames nobody.
-/// Looks survive what events would not: an object that starts over, or moves to another node of a cluster.
+/// The object's normal sync moves the pieces. Only the pauses between polls count towards the timeout, so a busy or suspended device does not blame the peer.
+/// Unlike events, polling still works if the object restarts, or moves to another node of a cluster.
 /// </remarks>
 /// <param name="objects">The device's objects.</param>
-/// <param name="time">Times the pauses.</param>
+/// <param name="time">The clock for the pauses.</param>
 internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider time) : IAttachmentPeers
 {
     public abstract event Action<KeyId>? PeerJoined;
@@ -38,7 +40,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
                 if (seek is { IsCompleted: true } && IsNoAttachment(await seek.ConfigureAwait(false))) return new(TransferOutcome.No);
                 if (held is null && seek is not { IsCompleted: false }) seek = SeekAsync(attachment, piecesMax, over.Token);
                 var visit = await VisitAsync(attachment, from, VisitKind.Transfer, cancel).ConfigureAwait(false);
-                held = await HeldAsync(attachment, held, cancel).ConfigureAwait(false);   // second, since a peer may leave after the last piece
+                // Read the object after the visit, because a peer may disconnect right after sending the last piece.
+                held = await HeldAsync(attachment, held, cancel).ConfigureAwait(false);
                 if (held is not null && !held.Fits(piecesMax)) return new(TransferOutcome.No);
                 var end = EndOf(visit) ?? (looks.IsSilent(held?.Entries ?? 0) ? TransferOutcome.Silent : null);
                 if (held is { IsWhole: true } && (end is not null || visit!.Told is not null)) return new(TransferOutcome.Whole, held.IsAllAt(visit));
@@ -55,7 +58,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
     public async Task<Transfer> OfferAsync(ContentHash attachment, KeyId to, CancellationToken cancel)
     {
         if (await HeldAsync(attachment, null, cancel).ConfigureAwait(false) is not { IsWhole: true } held) return new(TransferOutcome.No);
-        long enough = 3L * held.Entries * Pieces.SealedBytes;   // a peer that asks for the same again and again gets no more time
+        // Only this many sent bytes count as progress, so a peer cannot avoid the timeout by requesting the same pieces repeatedly.
+        long enough = 3L * held.Entries * Pieces.SealedBytes;
         try
         {
             for (var looks = new Looks(time); ; await looks.PauseAsync(cancel).ConfigureAwait(false))
@@ -72,7 +76,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         }
     }
 
-    // A relay that lacks the attachment waits for it, in one of the places that this device's lists need, too. So the call lasts as long.
+    // A relay that lacks the attachment waits for it, and uses one of the slots that this device's collections also need.
+    // The call lasts as long as that wait, so that consecutive reminders do not use up the slots.
     public async Task<bool> RemindAsync(ContentHash attachment, KeyId peer, CancellationToken cancel)
     {
         try
@@ -90,13 +95,16 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         }
     }
 
-    /// <summary>See <see cref="SessionTopics.Visit"/>; null if no such peer is connected.</summary>
+    /// <summary>Starts or polls a visit, as <see cref="SessionTopics.Visit"/> does. Returns null if the peer is not connected.</summary>
     protected abstract Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel);
 
-    /// <summary>See <see cref="SessionTopics.EndVisit"/>. Never throws.</summary>
+    /// <summary>Ends a visit, as <see cref="SessionTopics.EndVisit"/> does. Never throws.</summary>
     protected abstract void EndVisit(ContentHash id, KeyId peer, VisitKind kind);
 
-    /// <summary>Opens an object quietly, see <see cref="ObjectProtocol.Open.PiecesMax"/>; gives its answer, also a refusal.</summary>
+    /// <summary>
+    /// Opens an attachment's object without announcing it to peers, and returns the response, which may be a refusal.
+    /// See <see cref="ObjectProtocol.Open.PiecesMax"/>.
+    /// </summary>
     protected abstract Task<object> SeekAsync(ContentHash id, int piecesMax, CancellationToken cancel);
 
     private static bool IsNoAttachment(object answer) => answer is ObjectProtocol.Refused(var why) && why == QuietObjects.NoAttachment;
@@ -112,7 +120,7 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
     private static KeyId[] NearestFirst(IEnumerable<NearPeer> peers) =>
         [.. peers.OrderBy(peer => peer.IsThroughDoor).ThenBy(peer => peer.RoundTrip).Select(peer => peer.Key).Distinct()];
 
-    // Null while nothing of the object is here.
+    // Returns the stored state of the object, or null if none of its entries is stored.
     private async Task<Held?> HeldAsync(ContentHash id, Held? before, CancellationToken cancel)
     {
         object answer = await objects.AskAsync<object>(id, ObjectProtocol.GetStatus.Instance, cancel).ConfigureAwait(false);
@@ -123,7 +131,7 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         return answer is ObjectProtocol.Answered(AttachmentMessages.Held counts) ? new(counts.Pieces, status.Entries, status.Frontier) : null;
     }
 
-    /// <summary>Durable state of an object; only an attachment has a number of pieces.</summary>
+    /// <summary>Stored state of an object. The piece count is null if the object is not an attachment.</summary>
     private sealed record Held(int? Pieces, int Entries, Position Frontier)
     {
         public bool IsWhole => Entries > Pieces;
@@ -133,7 +141,7 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         public bool IsAllAt(Visit? visit) => IsWhole && Frontier.Equals(visit?.Told);
     }
 
-    /// <summary>Pace of looks: a transfer ends at most an eighth later than it could.</summary>
+    /// <summary>Polling timer of one transfer. Each pause is an eighth of the time waited so far, but between 5 and 500 ms.</summary>
     private sealed class Looks(TimeProvider time)
     {
         private TimeSpan _paused, _movedAt;
@@ -143,7 +151,7 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         {
             var pause = TimeSpan.FromMilliseconds(Math.Clamp((int)(_paused.TotalMilliseconds / 8), 5, 500));
             _paused += pause;
-            // A cancelled delay goes on in the thread pool, and a simulator's seed would not replay.
+            // A cancelled Task.Delay continues on the thread pool, which would make a simulation nondeterministic.
             return Task.Delay(pause, time, CancellationToken.None).WaitAsync(cancel);
         }
 

@@ -9,20 +9,20 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Adding of attachments, a few pieces at a time.</summary>
-/// <remarks>The first entry lists the hashes of all pieces. So the content is read twice: to hash it, then to store it.</remarks>
+/// <summary>Writer that encrypts and stores a new attachment, a few pieces at a time.</summary>
+/// <remarks>The first entry lists the hashes of all pieces, so the content is read twice: once to hash it, and once to store it.</remarks>
 internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource random)
 {
-    /// <summary>Number of pieces in one commit. Other objects' commits go between two of them.</summary>
+    /// <summary>Number of pieces in one commit. Other objects can commit between two such commits.</summary>
     public int PiecesAtOnce { get; init; } = 16;
 
-    /// <summary>Stores the rest of a stream as a new attachment. After a failure nothing of it stays.</summary>
-    /// <param name="content">A stream that can seek.</param>
-    /// <param name="name">A name or path; its last part is kept.</param>
-    /// <param name="type">The media type; null or empty to go by the name.</param>
-    /// <param name="preview">A smaller picture; null for none.</param>
-    /// <param name="progress">Told numbers up to the size. Each pass over the content is half of the way.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <summary>Stores a stream, from its current position, as a new attachment. After a failure, the stored pieces are deleted.</summary>
+    /// <param name="content">A seekable stream.</param>
+    /// <param name="name">A file name or path. Only the last segment is used.</param>
+    /// <param name="type">The media type. If it is null or empty, the type is guessed from the name.</param>
+    /// <param name="preview">A thumbnail, or null.</param>
+    /// <param name="progress">Receives values from 0 to the file's size. Each of the two passes over the content covers half of that range.</param>
+    /// <param name="cancel">Cancels the operation.</param>
     public async Task<Attachment> AddAsync(Stream content, string name, string? type, Attachment? preview, IProgress<long>? progress, CancellationToken cancel)
     {
         (name, type) = Described(name, type);
@@ -38,19 +38,19 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         await source.RequireEndAsync(cancel).ConfigureAwait(false);
         var create = AttachmentPayloads.Create(hashes);
         var attachment = Attachment.Of(Entry.Make(create, Position.Empty).Hash, source.Key, name, source.Size, type, preview);
-        // All empty files are one object, so a failure must not delete it.
+        // All empty files share one object, so a failure must not delete that object.
         bool isOwn = source.Count > 0;
         try
         {
             if (isOwn) await host.Kept.AddingAsync(attachment.Id).ConfigureAwait(false);
-            // Writes are awaited to their end: one that is still under way could bring back what has been deleted.
+            // Writes are never cancelled, because a write that is still running could restore an attachment that was just deleted.
             await host.CreateAsync(create, CancellationToken.None).ConfigureAwait(false);
             await StoreAsync(source, attachment.Id, hashes, progress, cancel).ConfigureAwait(false);
             await host.Kept.AddedAsync(attachment).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            // If that fails too, the next start deletes it. The caller is to hear of the first failure.
+            // If the deletion fails too, the next start deletes the attachment. The caller gets the original exception.
             if (isOwn) await host.Kept.AbandonAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (failure is JournalException) throw new HhsException(new(RejectCode.NotStored, failure.Message));
             throw;
@@ -58,7 +58,7 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         return attachment;
     }
 
-    /// <summary>Name and type as a reference has them.</summary>
+    /// <summary>Returns the file name and media type in the form that a reference stores.</summary>
     /// <exception cref="ArgumentException">The name is empty, or the type too long.</exception>
     public static (string Name, string? Type) Described(string name, string? type)
     {
@@ -68,7 +68,8 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         return (name, string.IsNullOrEmpty(type) ? MediaTypes.Of(name) : type);
     }
 
-    /// <exception cref="HhsException">An attachment cannot be so large.</exception>
+    /// <summary>Checks a file's size against the limit for attachments.</summary>
+    /// <exception cref="HhsException">The file is too large.</exception>
     public static void RequireRoom(string name, long size, bool isAll)
     {
         if (size <= Pieces.FileBytesMax) return;
@@ -86,7 +87,7 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
             foreach (int piece in pieces)
             {
                 var entry = Entry.Make(AttachmentPayloads.Piece(await source.SealAsync(piece, cancel).ConfigureAwait(false)), Position.Of(last));
-                // Checked before the piece goes anywhere: two texts under one key would give each other away.
+                // Check the hash before the piece is stored or sent: encrypting two different contents for the same piece under one key would leak both.
                 var listed = ContentHash.FromDigest(hashes.AsSpan(piece * ContentHash.SizeBytes, ContentHash.SizeBytes));
                 if (entry.Header.PayloadHash != listed) throw source.Changed();
                 entries.Add(entry);
@@ -99,7 +100,7 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         await source.RequireEndAsync(cancel).ConfigureAwait(false);
     }
 
-    /// <summary>The content under a new key, read in order.</summary>
+    /// <summary>Sequential reader of the content, which encrypts each piece with a newly generated key.</summary>
     private sealed class Source
     {
         private readonly Stream _content;
@@ -135,7 +136,7 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
             return Pieces.Seal(Key, piece, _piece.AsSpan(0, Pieces.LengthOf(Size, piece)));
         }
 
-        // A recording that is still being written would be cut off without a word.
+        // Throws if the file has grown. Otherwise a recording that is still being written would be silently truncated.
         public async Task RequireEndAsync(CancellationToken cancel)
         {
             if (await _content.ReadAsync(_piece.AsMemory(0, 1), cancel).ConfigureAwait(false) > 0) throw Changed();

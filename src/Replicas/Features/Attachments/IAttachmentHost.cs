@@ -2,19 +2,19 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>A node or a peer, as adding and reading of attachments need it.</summary>
+/// <summary>Services of a node or peer that are needed to add and read attachments.</summary>
 internal interface IAttachmentHost
 {
     IAttachmentKeeper Kept { get; }
 
     TimeProvider Time { get; }
 
-    /// <summary>Time for which a reader waits without a new piece.</summary>
+    /// <summary>How long a reader waits for the next piece before it fails.</summary>
     TimeSpan FetchTimeout { get; }
 
-    /// <summary>Creates an object; done when that is stored.</summary>
+    /// <summary>Creates an object. The task completes when the object is stored.</summary>
     Task CreateAsync(Literal.Map create, CancellationToken cancel);
 
-    /// <summary>Asks an object that is here. It fetches nothing.</summary>
+    /// <summary>Sends a message to a locally stored object, and returns the response. It does not fetch a missing object.</summary>
     Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel);
 }

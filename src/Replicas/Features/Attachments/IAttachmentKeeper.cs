@@ -1,26 +1,31 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Keeper of attachments, as adding and reading see it: it decides what is fetched, offered and deleted.</summary>
+/// <summary>Attachment manager, as readers and writers of attachments use it. The manager decides which files are downloaded, offered and deleted.</summary>
 internal interface IAttachmentKeeper
 {
-    /// <summary>Notes that an attachment is about to be stored. The next start deletes it, unless <see cref="AddedAsync"/> follows.</summary>
+    /// <summary>
+    /// Records that an attachment is about to be stored. If <see cref="AddedAsync"/> does not follow, the next start deletes the attachment.
+    /// </summary>
     Task AddingAsync(ContentHash id);
 
-    /// <summary>All of it is stored, and the caller is about to get the reference.</summary>
+    /// <summary>Records that an attachment is completely stored. Call it before the app gets the reference.</summary>
     Task AddedAsync(Attachment attachment);
 
-    /// <summary>Adding has failed: deletes what was stored of it.</summary>
+    /// <summary>Deletes the stored pieces of an attachment that could not be added.</summary>
     Task AbandonAsync(ContentHash id);
 
-    /// <summary>Has an attachment fetched before others, whatever its size, until the answer is disposed of. It does not block.</summary>
+    /// <summary>Downloads an attachment with priority, whatever its size, until the result is disposed of. The call does not block.</summary>
     IDisposable Want(Attachment attachment);
 
-    /// <summary>Time since a piece came of opened attachments for which this one may have to wait.</summary>
+    /// <summary>
+    /// Returns the time since the last piece arrived for any open attachment that may be ahead of this one, or
+    /// <see cref="TimeSpan.MaxValue"/> if it is not queued.
+    /// </summary>
     Task<TimeSpan> QueueStillForAsync(ContentHash id, CancellationToken cancel);
 
-    /// <summary>Whether a peer has shown that it has all of an attachment.</summary>
+    /// <summary>Returns whether a peer has confirmed a complete copy of an attachment.</summary>
     Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel);
 
-    /// <summary>Deletes the attachments that nothing names, except those whose reference an app may be about to store.</summary>
+    /// <summary>Deletes the unreferenced attachments, except recently added ones whose reference the app may be about to store.</summary>
     Task<FreedAttachments> FreeForAppAsync(CancellationToken cancel);
 }

@@ -3,54 +3,61 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Transfers of attachments with connected peers. The caller decides when, and with whom.</summary>
+/// <summary>Transfers of attachments to and from connected peers. The caller chooses the time and the peer.</summary>
 /// <remarks>
-/// Only peers whose hello says that they know attachments are listed or asked. Cancelling ends a transfer, and the pieces that have come stay.
+/// Only peers whose hello message announces support for attachments are listed or asked. Cancelling a transfer keeps the pieces received so far.
 /// Source: docs/protocol/quiet-topics.md.
 /// </remarks>
 internal interface IAttachmentPeers
 {
-    /// <summary>A peer has connected, or has begun to take part in an object other than an attachment.</summary>
-    /// <remarks>Raised on any thread, and once for each object: a handler only takes a note.</remarks>
+    /// <summary>Raised when a peer connects, or starts to sync an object that is not an attachment.</summary>
+    /// <remarks>It is raised on any thread and once for each object, so a handler should only queue the event.</remarks>
     event Action<KeyId>? PeerJoined;
 
-    /// <summary>The peers that take part in an object, the nearest first.</summary>
+    /// <summary>Returns the peers that sync an object, nearest first.</summary>
     Task<IReadOnlyList<KeyId>> TakingPartAsync(ContentHash id, CancellationToken cancel);
 
-    /// <summary>The peers that this device stays connected to, as far as they are connected now, the nearest first.</summary>
+    /// <summary>Returns the persistent peers (those that this device stays connected to) that are connected now, nearest first.</summary>
     Task<IReadOnlyList<KeyId>> KeptAsync(CancellationToken cancel);
 
-    /// <summary>The sessions of the peers that take part in an object, in any order; without an object, those that this device keeps.</summary>
+    /// <summary>
+    /// Returns the sessions of the peers that sync an object, in any order. For null, returns those of the peers that this device stays connected to.
+    /// </summary>
     Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel);
 
-    /// <summary>Fetches what is missing of an attachment from one peer.</summary>
-    /// <remarks>A reference can lie. So a first entry is not stored if it is of another type, or has more pieces than <paramref name="piecesMax"/>.</remarks>
+    /// <summary>Downloads the missing pieces of an attachment from one peer.</summary>
+    /// <remarks>A reference may be forged, so the first entry is refused if it has another type, or more pieces than <paramref name="piecesMax"/>.</remarks>
     Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel);
 
-    /// <summary>Offers an attachment that is whole here to one peer, until the peer has all of it. A relay counts that as a use.</summary>
+    /// <summary>
+    /// Offers a complete local attachment to a peer, and waits until the peer has all pieces or the offer fails.
+    /// A relay counts the offer as a use of the file.
+    /// </summary>
     Task<Transfer> OfferAsync(ContentHash attachment, KeyId to, CancellationToken cancel);
 
-    /// <summary>Tells a relay that an attachment is still needed, whether it is here or not. Loads nothing; false if no answer came.</summary>
+    /// <summary>
+    /// Tells a relay that an attachment is still needed, even if this device lacks it. Downloads nothing. Returns false if the peer did not respond.
+    /// </summary>
     Task<bool> RemindAsync(ContentHash attachment, KeyId peer, CancellationToken cancel);
 }
 
-/// <summary>Result of a fetch or an offer.</summary>
-/// <param name="Outcome">How it has ended.</param>
-/// <param name="PeerHasAll">Whether the peer has shown to have all pieces.</param>
+/// <summary>Result of a download or an offer.</summary>
+/// <param name="Outcome">How the transfer ended.</param>
+/// <param name="PeerHasAll">Whether the peer has confirmed that it has all pieces.</param>
 internal readonly record struct Transfer(TransferOutcome Outcome, bool PeerHasAll = false);
 
-/// <summary>End of a fetch or an offer.</summary>
+/// <summary>Outcome of a download or an offer.</summary>
 internal enum TransferOutcome
 {
-    /// <summary>All pieces are stored: here after a fetch, at the peer after an offer.</summary>
+    /// <summary>All pieces are stored: locally after a download, or at the peer after an offer.</summary>
     Whole,
 
-    /// <summary>The peer does not have such an attachment, or does not want it. Also an offer of one that is not whole here.</summary>
+    /// <summary>The peer does not have the attachment, or does not want it. Offering an incomplete attachment also has this outcome.</summary>
     No,
 
-    /// <summary>No piece has moved for 30 seconds, or the peer is not connected any more.</summary>
+    /// <summary>No piece was transferred for 30 seconds, or the peer has disconnected.</summary>
     Silent,
 
-    /// <summary>The peer is a relay, and has no room for it.</summary>
+    /// <summary>The peer is a relay that has no space for the attachment.</summary>
     Declined,
 }

@@ -1,19 +1,22 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Media types of attachments: guessed from names, and reduced to those that run no script.</summary>
+/// <summary>Media types of attachments: guessing a type from a file name, and restricting it to types that cannot run a script.</summary>
 internal static class MediaTypes
 {
-    /// <summary>The type that a name's ending stands for; null for an unknown ending.</summary>
+    /// <summary>Returns the media type for a file name's extension, or null if the extension is unknown.</summary>
     public static string? Of(string name) => name.LastIndexOf('.') is var dot and >= 0 ? OfEnding(name[(dot + 1)..].ToUpperInvariant()) : null;
 
-    /// <summary>A type without its parameters, if a browser only shows or plays it; else that of plain bytes.</summary>
+    /// <summary>
+    /// Returns the media type without its parameters if a browser only displays or plays it. Otherwise returns <c>application/octet-stream</c>.
+    /// </summary>
     public static string Safe(string? type)
     {
         string bare = string.Concat((type ?? "").Split(';')[0].Trim().Select(unit => char.IsAsciiLetterUpper(unit) ? (char)(unit | 0x20) : unit));
         return bare.Split('/') switch
         {
             ["image", "jpeg" or "png" or "gif" or "webp" or "avif"] => bare,
-            // No plus: browsers read every type that ends in +xml as a document. No comma: they take the last type of a list.
+            // A plus is refused because browsers treat every type that ends in +xml as a document.
+            // A comma is refused because they use the last type of a list.
             ["audio" or "video", { Length: > 0 } format] when format.All(unit => char.IsAsciiLetterOrDigit(unit) || unit is '-' or '.') => bare,
             _ => "application/octet-stream",
         };

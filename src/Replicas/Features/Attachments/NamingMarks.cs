@@ -1,10 +1,12 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Marks of the objects that may name attachments. Only those are looked into, so a store without attachments pays nothing.</summary>
-/// <remarks>A mark is stored before the entry that calls for it: no crash comes between a reference and its mark.</remarks>
+/// <summary>
+/// Stored markers for the objects that may refer to attachments. Only marked objects are scanned, so a store without attachments needs no scans.
+/// </summary>
+/// <remarks>A marker is stored before the entry that contains the reference, so a crash cannot leave a reference without a marker.</remarks>
 internal static class NamingMarks
 {
-    /// <summary>Whether JSON text, as payloads are stored, can have a reference.</summary>
+    /// <summary>Returns whether a payload's stored JSON text may contain an attachment reference.</summary>
     public static bool AreCalledFor(ReadOnlySpan<byte> json) => json.IndexOf("\"attachment\":\""u8) >= 0;
 
     public static bool Has(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.AttachmentsIn + id, out _);

@@ -8,14 +8,17 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Index of a store's attachments, whose topics are quiet: the setting <c>quiet/ID</c> has the number of pieces.</summary>
-/// <remarks>It is written before the first entry, so a node knows all of them at its start without reading one. After a crash it can name one more.</remarks>
+/// <summary>Index of the attachment objects in a store. The setting <c>quiet/ID</c> holds an attachment's number of pieces.</summary>
+/// <remarks>
+/// The topics of these objects are "quiet": they are not announced to peers. The setting is written before the first entry, so a starting node knows
+/// all attachments without reading them. After a crash, the index can list an attachment that has no entries.
+/// </remarks>
 internal static class QuietObjects
 {
-    /// <summary>The refusal of a first entry that was fetched for an attachment.</summary>
+    /// <summary>Rejection of a downloaded first entry that does not match the attachment's reference.</summary>
     public static readonly Reject NoAttachment = new(RejectCode.BadCiphertext, "the object is not the attachment that its reference describes");
 
-    /// <summary>The attachments, each with the number of pieces that it has when it is whole.</summary>
+    /// <summary>Returns all attachments in the store, each with its total number of pieces.</summary>
     public static IReadOnlyDictionary<ContentHash, int> In(IJournal journal)
     {
         var all = new Dictionary<ContentHash, int>();
@@ -26,13 +29,15 @@ internal static class QuietObjects
         return all;
     }
 
-    /// <summary>The number of pieces of an attachment; null for any other object.</summary>
+    /// <summary>Returns an attachment's total number of pieces, or null if the object is not in the index.</summary>
     public static int? PiecesOf(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.Quiet + id, out var text) ? Read(text) : null;
 
-    /// <summary>Whether a first entry is that of an attachment with at most so many pieces.</summary>
+    /// <summary>Returns whether a create entry belongs to an attachment with at most the given number of pieces.</summary>
     public static bool Fits(Entry create, int piecesMax) => AttachmentPayloads.PiecesOf(create.Payload) <= piecesMax;
 
-    /// <summary>Notes an object if it is an attachment: before its first entry is stored, and when it is loaded, since a released node notes none.</summary>
+    /// <summary>
+    /// Adds an object to the index if it is an attachment. Call it before the first entry is stored, and on loading, because earlier releases wrote no index.
+    /// </summary>
     public static void Note(IJournal journal, ReplicatedObject? loaded)
     {
         if (loaded is not AttachmentObject file) return;
@@ -41,12 +46,12 @@ internal static class QuietObjects
             if (PiecesOf(journal, file.Id) is not null) return;
             journal.PutSetting(StoreKeys.Quiet + file.Id, Encoding.UTF8.GetBytes(file.Pieces.ToString(CultureInfo.InvariantCulture)));
         }
-        catch (JournalException)   // the entry is refused, too, and that is reported
+        catch (JournalException)   // The store will also refuse the entry, and that failure is reported.
         {
         }
     }
 
-    /// <summary>An object was dropped.</summary>
+    /// <summary>Removes a deleted object from the index.</summary>
     public static void Forget(IJournal journal, ContentHash id)
     {
         if (journal.TryGetSetting(StoreKeys.Quiet + id, out _)) journal.PutSetting(StoreKeys.Quiet + id, null);

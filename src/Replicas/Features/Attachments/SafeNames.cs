@@ -3,10 +3,13 @@ using System.Text;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>File names that others have chosen, made harmless on every system.</summary>
+/// <summary>Sanitizer for untrusted file names, which makes them safe on every operating system.</summary>
 internal static class SafeNames
 {
-    /// <summary>A name that stays in its folder, is not hidden, is no device or option, and reads as it is spelled.</summary>
+    /// <summary>
+    /// Returns a file name that cannot leave its folder, is not hidden, is not a device name or command-line option, and has no misleading
+    /// invisible characters.
+    /// </summary>
     public static string Of(string name)
     {
         string clean = string.Concat(LastPart(name).EnumerateRunes().Select(Cleaned));
@@ -15,10 +18,10 @@ internal static class SafeNames
         return IsDevice(clean.Split('.')[0].TrimEnd().ToUpperInvariant()) ? "_" + clean : clean;
     }
 
-    /// <summary>The part of a path behind its last separator, of any system.</summary>
+    /// <summary>Returns the part of a path after its last slash or backslash.</summary>
     public static string LastPart(string path) => path[(path.AsSpan().LastIndexOfAny('/', '\\') + 1)..];
 
-    /// <summary>A name cut to a length, between two characters. It keeps its ending.</summary>
+    /// <summary>Truncates a file name to a maximum length, without splitting a character. The extension is preserved.</summary>
     public static string Shortened(string name, int lengthMax, Func<Rune, int> lengthOf)
     {
         int dot = name.LastIndexOf('.');
@@ -29,17 +32,17 @@ internal static class SafeNames
 
     private static string Cleaned(Rune unit) => Rune.GetUnicodeCategory(unit) switch
     {
-        _ when unit.Value is 0x200C or 0x200D => unit.ToString(),   // Persian words and emoji need these joiners
-        UnicodeCategory.Format => "",                               // invisible, or turns the text around
+        _ when unit.Value is 0x200C or 0x200D => unit.ToString(),   // Persian words and emoji need these zero-width joiners.
+        UnicodeCategory.Format => "",                               // Format characters are invisible, or reverse the text direction.
         UnicodeCategory.Control or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator => "_",
         _ => unit.Value is '<' or '>' or ':' or '"' or '|' or '?' or '*' ? "_" : unit.ToString(),
     };
 
-    // On Windows, with any ending.
+    // Windows reserves these device names, with any extension.
     private static bool IsDevice(string stem) =>
         stem is "CON" or "PRN" or "AUX" or "NUL" or "CONIN$" or "CONOUT$"
         || (stem.Length == 4 && stem[..3] is "COM" or "LPT" && stem[3] is (>= '0' and <= '9') or '¹' or '²' or '³');
 
-    private const int BytesMax = 240;   // file systems take 255, and a number may be added
+    private const int BytesMax = 240;   // File systems allow 255 bytes, and a number may be appended to the name.
     private const int EndingUnitsMax = 16;
 }

@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Timer that rings once, at the earliest of the times that it was set to.</summary>
+/// <summary>One-shot timer. If it is set several times before it fires, the earliest time wins.</summary>
 internal sealed class Alarm(Turns turns, Action ring)
 {
     private (TimeSpan At, Action Stop)? _set;

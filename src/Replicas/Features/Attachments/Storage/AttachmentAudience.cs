@@ -2,20 +2,24 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Allow lists for attachments: a peer gets a file only if it may download an object that names it. Source: docs/attachments-storage.md.</summary>
-/// <remarks>The store is asked, and not the keeper: each node of a cluster serves files, and only one of them looks into objects.</remarks>
+/// <summary>Allow-list check for attachments: a peer gets a file only if it may download an object that refers to the file.</summary>
+/// <remarks>
+/// The check reads the store instead of asking the attachment manager, because every node of a cluster serves files, but only one scans objects.
+/// Source: docs/attachments-storage.md.
+/// </remarks>
 internal static class AttachmentAudience
 {
     public static bool HasAllowLists(IJournal journal) => journal.Settings(StoreKeys.Audience).Count > 0;
 
+    /// <summary>Returns whether a peer may download an attachment.</summary>
     /// <param name="journal">The store.</param>
     /// <param name="id">The attachment.</param>
-    /// <param name="isVisited">Whether this device has chosen the peer for a transfer.</param>
-    /// <param name="mayDownload">Whether an object is open to the peer.</param>
+    /// <param name="isVisited">Whether this device has itself chosen the peer for a transfer.</param>
+    /// <param name="mayDownload">Returns whether the peer may download a given object.</param>
     public static bool Admits(IJournal journal, ContentHash id, bool isVisited, Func<ContentHash, bool> mayDownload)
     {
         if (new KeptRecords(journal).Find(id) is { By.Count: > 0 } record) return record.By.Any(mayDownload) || !HasAllowLists(journal);
-        // Any object may be about to name it. A relay cannot tell which of the hosted ones does.
+        // No object is known to refer to the attachment, but any object may be about to. A relay cannot tell which hosted object refers to a hosted file.
         return isVisited || journal.TryGetSetting(StoreKeys.Relay + id, out _) || !HasAllowLists(journal);
     }
 }

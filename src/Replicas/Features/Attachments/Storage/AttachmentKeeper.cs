@@ -142,7 +142,7 @@ internal sealed class AttachmentKeeper : IAttachmentKeeper
     public Task AbandonAsync(ContentHash id) => _turns.RunAsync(async () =>
     {
         _cleaning.Adding.TryRemove(id, out _);
-        _scans.Wake();   // if deleting fails, the daily look does it
+        _scans.Wake();   // If the deletion fails, the daily scan repeats it.
         await _turns.Back(_cleaning.DeleteAsync(id));
         return true;
     }, CancellationToken.None);

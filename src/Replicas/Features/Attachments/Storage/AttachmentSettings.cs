@@ -1,17 +1,21 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Rules for fetching and deleting attachments. HOCON: <c>hhs.attachments</c>.</summary>
+/// <summary>Settings for downloading and deleting attachments. HOCON: <c>hhs.attachments</c>.</summary>
 public sealed record AttachmentSettings
 {
-    /// <summary>Attachments of up to so many bytes are fetched unasked; 0 for none. Larger ones are fetched when they are opened.</summary>
+    /// <summary>
+    /// Size in bytes of the largest attachment that is downloaded automatically, or 0 for none. Larger attachments are downloaded when they are opened.
+    /// </summary>
     public long FetchMax { get; init; } = 10 << 20;
 
-    /// <summary>Bytes that are fetched unasked for one object.</summary>
+    /// <summary>Maximum number of bytes that are downloaded automatically for one object.</summary>
     public long ObjectBytesMax { get; init; } = 4L << 30;
 
-    /// <summary>Bytes of the disk that fetching unasked leaves free. Below half of it, attachments that a peer has are deleted here.</summary>
+    /// <summary>
+    /// Bytes of disk space that automatic downloads leave free. Below half of this value, local attachments are deleted if a peer has a copy.
+    /// </summary>
     public long FreeMin { get; init; } = 1L << 30;
 
-    /// <summary>An attachment is deleted after so many daily checks in a row found no reference to it.</summary>
+    /// <summary>Number of consecutive daily checks that must find no reference to an attachment before it is deleted.</summary>
     public int KeepDays { get; init; } = 30;
 }

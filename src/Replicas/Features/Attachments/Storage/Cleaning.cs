@@ -5,29 +5,32 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Deleting of attachments that nothing names. In doubt they stay: one may be the only copy.</summary>
+/// <summary>Garbage collector for attachments that no object refers to. In case of doubt it deletes nothing, because the file may be the only copy.</summary>
 internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords records, NamingObjects names, Wants wants, StoreSearch search)
 {
     private IJournal Journal => setup.Journal;
 
     private long Now => setup.Time.GetUtcNow().ToUnixTimeSeconds();
 
-    /// <summary>The attachments that this process is adding. For any thread.</summary>
+    /// <summary>The attachments that this process is currently adding. Any thread may use the dictionary.</summary>
     public ConcurrentDictionary<ContentHash, bool> Adding { get; } = [];
 
-    /// <summary>Whether an app may hold references that it has got from an addition, and not written yet.</summary>
+    /// <summary>Whether the app has added attachments, and so may hold references that it has not yet written to an object.</summary>
     public bool HasAdded { get; set; }
 
-    /// <summary>Looks at the objects in which references were noticed; done when none is left.</summary>
+    /// <summary>Scans the objects that have new references. The task completes when that scan has ended.</summary>
     public required Func<Task> CatchUpAsync { get; init; }
 
-    /// <summary>Makes the notes say what the store has, and deletes what a killed process was adding. True if a note was wrong.</summary>
+    /// <summary>
+    /// Makes the attachment records match the store, and deletes attachments that a killed process left incomplete. Returns true if a record was wrong.
+    /// </summary>
     public async Task<bool> MendNotesAsync(LookPace pace)
     {
         var counts = Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
         var noted = records.All();
         var wrong = noted.Where(record => record.Pieces is null || counts.GetValueOrDefault(record.Id) != record.Here + 1).Select(record => record.Id);
-        var unnoted = records.Stored.Except(noted.Select(record => record.Id));   // from an archive, or fetched just before a crash
+        // An attachment lacks a record if it came from an archive, or was downloaded just before a crash.
+        var unnoted = records.Stored.Except(noted.Select(record => record.Id));
         bool wasWrong = false;
         foreach (var id in wrong.Concat(unnoted).ToList())
         {
@@ -36,7 +39,7 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
             bool isOfOthers = old is null && setup.IsHosted(id) && !names.IsNamed(id);
             if (isOfOthers || Adding.ContainsKey(id) || wants.Find(id) is { Running: not null }) continue;
             var record = records.AsStored(id, old);
-            // Nobody has got the reference of one that is not whole.
+            // Adding was interrupted, so no app has received a reference to this incomplete attachment.
             if (old is { Pieces: null } && record is not { IsWhole: true })
             {
                 if (!setup.IsShared || Now - old.Used > AddingSecondsMax) await turns.Back(DeleteAsync(id));
@@ -48,7 +51,9 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
         return wasWrong;
     }
 
-    /// <summary>Counts a daily look, after all marked objects were read, and deletes what has had its last one.</summary>
+    /// <summary>
+    /// Counts one more day for each unreferenced attachment, and deletes those that reach the limit. Call it after all marked objects were scanned.
+    /// </summary>
     public async Task CountAsync(LookPace pace)
     {
         ForgetDropped();
@@ -57,7 +62,7 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
         {
             await pace.After(1);
             if (records.Find(id) is not { } record || names.IsNamed(id) || wants.IsOpen(id) || IsInDoubt(record)) continue;
-            if (record.Looked > Now) records.Put(record with { Looked = Now });   // the clock was set back
+            if (record.Looked > Now) records.Put(record with { Looked = Now });   // The clock was set back.
             if (Now - Math.Max(record.Looked, record.Used) < LookSecondsMin) continue;
             if (record.Looks + 1 >= setup.Settings.KeepDays) due.Add(id);
             else records.Put(record with { Looks = record.Looks + 1, Looked = Now });
@@ -65,20 +70,23 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
         await turns.Back(DeleteUnnamedAsync(due, pace));
     }
 
-    /// <summary>Deletes what nothing names now, after all marked objects were read.</summary>
+    /// <summary>Deletes the unreferenced attachments now. Call it after all marked objects were scanned.</summary>
     public async Task<FreedAttachments> FreeAsync(LookPace pace)
     {
         ForgetDropped();
         bool mayBeHeld = HasAdded || setup.IsShared;
         var unnamed = Unnamed();
         List<ContentHash> fresh = [.. unnamed.Where(record => mayBeHeld && IsFresh(record)).Select(record => record.Id)];
-        var held = fresh.Except(await turns.Back(search.EverStoredAsync(fresh, pace)));   // a reference can come and go between two looks
+        // Search the history too, because a reference may have been added and removed between two scans.
+        var held = fresh.Except(await turns.Back(search.EverStoredAsync(fresh, pace)));
         return await turns.Back(DeleteUnnamedAsync([.. unnamed.Select(record => record.Id).Except(held)], pace));
 
         bool IsFresh(KeptRecord record) => record.By.Count == 0 && Now - record.Used < FreshSeconds;
     }
 
-    /// <summary>Deletes an attachment and its note. One that a relay hosts is left to the relay's retention.</summary>
+    /// <summary>
+    /// Deletes an attachment and its record. If this node hosts the attachment as a relay, only the record is deleted, and the relay's retention rules apply.
+    /// </summary>
     public async Task DeleteAsync(ContentHash id)
     {
         if (!setup.IsHosted(id) && Journal.Contains(id, id) && !records.IsOtherObject(id)) await turns.Back(setup.DropAsync(id));
@@ -91,7 +99,7 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
         return [.. records.All().Where(record => record.Pieces is not null && !named.Contains(record.Id))];
     }
 
-    // Marks, counts and all that is in memory save work on ordinary days. None of them is believed here: the whole store is read.
+    // Markers, counts and in-memory indexes only speed up routine scans. Before a deletion none of them is trusted, and the whole store is read.
     private async Task<FreedAttachments> DeleteUnnamedAsync(List<ContentHash> ids, LookPace pace)
     {
         var freed = new FreedAttachments(0, 0, 0);
@@ -123,7 +131,8 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
         static long BytesOf(KeptRecord record) => (long)record.Here * Pieces.SealedBytes;
     }
 
-    // One that was never seen with a name may have had it in any object. Parts are left out there: they would keep all such for ever.
+    // Returns whether an object that cannot be read in full may refer to the attachment. If no reference was ever seen, any marked object may have one.
+    // Partial copies are ignored in that case, because they would otherwise prevent the deletion of all such attachments forever.
     private bool IsInDoubt(KeptRecord record)
     {
         var damaged = Journal.Quarantine.Select(one => one.ObjectId).ToHashSet();

@@ -3,21 +3,22 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Room on the disk: whether more is fetched unasked, and which attachments give way. The only copy never does.</summary>
-/// <param name="setup">The surroundings.</param>
-/// <param name="turns">The keeper's thread.</param>
-/// <param name="records">The notes.</param>
-/// <param name="wants">Knows what is being read.</param>
-/// <param name="names">Knows which objects name an attachment.</param>
-/// <param name="offering">Asks peers.</param>
-/// <param name="gone">Called after attachments have given way.</param>
+/// <summary>Disk space policy: decides whether automatic downloads fit, and which attachments are evicted. It never evicts the only copy.</summary>
+/// <param name="setup">The manager's dependencies.</param>
+/// <param name="turns">The manager's serial queue.</param>
+/// <param name="records">The stored attachment records.</param>
+/// <param name="wants">Knows which attachments are being read.</param>
+/// <param name="names">Knows which objects refer to an attachment.</param>
+/// <param name="offering">Asks peers whether they have a copy.</param>
+/// <param name="gone">Called after attachments were evicted.</param>
 internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords records, Wants wants, NamingObjects names, Offering offering, Action gone)
 {
-    private readonly HashSet<ContentHash> _gaveWay = [];   // since the last daily look: fetched again, they would drive out others
+    // Attachments evicted since the last daily scan. Downloading them again would only evict others.
+    private readonly HashSet<ContentHash> _gaveWay = [];
     private TimeSpan? _pausedUntil;
     private Task _making = Task.CompletedTask;
 
-    /// <summary>Tells whether a wanted attachment fits, beside the bytes that are on their way.</summary>
+    /// <summary>Returns a predicate that tells whether an automatic download fits on the disk, in addition to the given bytes of running downloads.</summary>
     public Func<Wanted, bool> ForRule(long coming)
     {
         if (turns.Now < _pausedUntil) return _ => false;
@@ -25,7 +26,9 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
         return want => !_gaveWay.Contains(want.Id) && !(free.Value - coming - want.Size < setup.Settings.FreeMin);
     }
 
-    /// <summary>The store has refused a write. In a browser that is the only sign.</summary>
+    /// <summary>
+    /// Pauses automatic downloads and evicts attachments after the store has refused a write. In a browser, that is the only sign of a full disk.
+    /// </summary>
     public void Refused()
     {
         if (turns.Now < _pausedUntil) return;
@@ -33,14 +36,17 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
         turns.Start(InOrderAsync(() => AfterRefusal));
     }
 
-    /// <summary>A day has passed.</summary>
+    /// <summary>Does the daily check: allows evicted attachments to be downloaded again, and evicts attachments if space is low.</summary>
     public Task LookAsync()
     {
         _gaveWay.Clear();
         return MakeAsync(0);
     }
 
-    /// <summary>Makes room for some bytes, if less than half of the reserve would be left. The other half keeps fetching and deleting apart.</summary>
+    /// <summary>
+    /// Evicts attachments until the given bytes fit with half of the reserve left.
+    /// Downloads stop at the full reserve, so downloads and evictions do not alternate.
+    /// </summary>
     public Task MakeAsync(long bytes) => InOrderAsync(() => setup.Settings.FreeMin / 2 + bytes - setup.FreeBytes() ?? 0);
 
     private Task InOrderAsync(Func<long> lacking) => lacking() <= 0 ? Task.CompletedTask : _making = GiveWayAsync(_making, lacking);
@@ -63,8 +69,8 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
         if (left < lacked) gone();
     }
 
-    // The peer keeps its copy for as long as one of its objects names it, so it has to sync each that does here.
-    // A relay keeps an unnamed one for longer than this device would.
+    // Returns whether a peer has a copy and will retain it. A peer retains a file while one of its objects refers to it, so the peer must sync
+    // every local object that does. For an unreferenced file only a relay counts, because it retains such a file longer than this device would.
     private async Task<bool> IsKeptAsync(KeptRecord record, List<NearPeer> peers)
     {
         var namers = names.NamersOf(record);
@@ -75,14 +81,14 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
             keepers = await turns.Back(names.KeepersAsync(obj, keepers.IntersectBy(takingPart, peer => peer.Key)));
         }
         if (wants.IsOpen(record.Id) || !(await turns.Back(offering.AskAsync(record, keepers))).PeerHasAll) return false;
-        await turns.Back(names.TryLookAtOwnAsync());   // it may have been moved meanwhile
+        await turns.Back(names.TryLookAtOwnAsync());   // The reference may have moved to another object in the meantime.
         return names.NamersOf(record).SetEquals(namers);
     }
 
-    // Two full devices that dial each other could each delete a copy for the other's sake, at the same moment. This order has no circles.
+    // Files are evicted only in favour of a higher-ranking peer. Without this total order, two full devices could each delete their copy at the same time.
     private bool IsAbove(NearPeer peer) => peer.Rank == setup.Rank ? peer.Key > setup.Identity.KeyId : peer.Rank > setup.Rank;
 
-    /// <summary>Pause of fetching without room.</summary>
+    /// <summary>How long automatic downloads pause when there is no disk space.</summary>
     public static readonly TimeSpan TryAgainAfter = TimeSpan.FromMinutes(1);
 
     private const long AfterRefusal = 32 << 20;

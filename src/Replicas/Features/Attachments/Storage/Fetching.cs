@@ -6,8 +6,10 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Fetching of wanted attachments: three at a time, each from one peer after another.</summary>
-/// <remarks>A relay never says no: it waits half a minute for a file that it lacks. So transfers that only wait do not count.</remarks>
+/// <summary>Downloader of missing attachments. It runs three downloads at a time, and tries one peer after another for each.</summary>
+/// <remarks>
+/// A relay that lacks a file does not refuse the request, but waits 30 seconds for the file. So stalled downloads do not count towards the three.
+/// </remarks>
 internal sealed class Fetching
 {
     private readonly KeeperSetup _setup;
@@ -18,22 +20,23 @@ internal sealed class Fetching
     private readonly Action<KeptRecord> _whole;
     private readonly Alarm _alarm, _watch;
     private readonly List<Wanted> _running = [];
-    private List<KeyId> _silent = [];   // the latest last
+    private List<KeyId> _silent = [];   // Peers whose transfer timed out, with the most recent peer last.
     private bool _isPosted;
 
-    /// <param name="setup">The surroundings.</param>
-    /// <param name="turns">The keeper's thread.</param>
-    /// <param name="records">The notes.</param>
-    /// <param name="wants">The missing attachments.</param>
-    /// <param name="room">The disk.</param>
-    /// <param name="whole">Told of each that has come.</param>
+    /// <summary>Creates the downloader.</summary>
+    /// <param name="setup">The manager's dependencies.</param>
+    /// <param name="turns">The manager's serial queue.</param>
+    /// <param name="records">The stored attachment records.</param>
+    /// <param name="wants">The queue of missing attachments.</param>
+    /// <param name="room">The disk space policy.</param>
+    /// <param name="whole">Called for each attachment whose download has completed.</param>
     public Fetching(KeeperSetup setup, Turns turns, KeptRecords records, Wants wants, DiskRoom room, Action<KeptRecord> whole)
     {
         (_setup, _turns, _records, _wants, _room, _whole) = (setup, turns, records, wants, room, whole);
         (_alarm, _watch) = (new(turns, EndRests), new(turns, Soon));
     }
 
-    /// <summary>Begins those that are due, after the present turn.</summary>
+    /// <summary>Schedules the start of the downloads that are due, after the current work item.</summary>
     public void Soon()
     {
         if (_isPosted) return;
@@ -41,7 +44,7 @@ internal sealed class Fetching
         _turns.Post(BeginDue);
     }
 
-    /// <summary>The store has refused a write: nothing is fetched unasked for a while.</summary>
+    /// <summary>Cancels and pauses automatic downloads, because the store has refused a write.</summary>
     public void Refused()
     {
         _room.Refused();
@@ -68,7 +71,8 @@ internal sealed class Fetching
         if (_wants.All.Any(want => want is { IsDue: true, Running: null } && _wants.IsWantedByRule(want))) _alarm.Set(DiskRoom.TryAgainAfter);
     }
 
-    // Beside pieces that arrive, an answer may only be late on a slow line. More transfers would make that worse.
+    // A download counts as stalled only if no other download receives pieces.
+    // Otherwise the connection may just be slow, and more downloads would make that worse.
     private void LookAtRunning()
     {
         _running.ForEach(_wants.Look);
@@ -82,7 +86,7 @@ internal sealed class Fetching
         }
     }
 
-    // An opened photo does not wait for opened films.
+    // Returns whether a running download takes a slot from the next one. An opened photo does not wait for opened videos that are much larger.
     private static bool HoldsUp(Wanted running, Wanted next) => !running.IsStalled && !(running.IsOpen && next.IsOpen && running.Size > 8 * next.Size);
 
     private Wanted? GivingWayTo(Wanted next) => _running.FindLast(want => want.Urgency < next.Urgency)
@@ -92,14 +96,14 @@ internal sealed class Fetching
     {
         try
         {
-            await _turns.Pause(TimeSpan.Zero);   // thousands that fail at once would hold up the event loop
+            await _turns.Pause(TimeSpan.Zero);   // Yield first, because thousands of downloads that fail immediately would block the event loop.
             await _turns.Back(AskNextAsync(want, want.Running!.Token));
         }
         catch (OperationCanceledException) when (want.Running!.IsCancellationRequested)
         {
-            // It has given way, or is wanted no more.
+            // The download was preempted, or is no longer needed.
         }
-        catch (Exception failure)   // whatever it is, the same again at once would fail, too
+        catch (Exception failure)   // Back off after any failure, because an immediate retry would fail too.
         {
             Rest(want, isAsked: true);
             if (failure is not (JournalException or HhsException { Why.Code: RejectCode.NotStored })) throw;
@@ -116,7 +120,8 @@ internal sealed class Fetching
 
     private async Task AskNextAsync(Wanted want, CancellationToken cancel)
     {
-        var by = want.By.ConvertAll(obj => obj.Id);   // an object that takes its reference back midway has caused the download all the same
+        // Copy the list now, so that an object that removes its reference during the download is still charged for it.
+        var by = want.By.ConvertAll(obj => obj.Id);
         if (IsOver(want, by, from: null)) return;
         want.HasNewPeer = false;
         var peers = await _turns.Back(PeersAsync(want, cancel));
@@ -134,7 +139,8 @@ internal sealed class Fetching
         var transfer = default(Transfer);
         want.Asked.Add(peer);
         _wants.Look(want);
-        want.Unanswered = (_turns.Now, MayMoveOn: want.Rounds == 0 && sources.Count > 1);   // in later rounds a slow peer gets its time
+        // Only the first round skips a slow peer. Later rounds wait for it.
+        want.Unanswered = (_turns.Now, MayMoveOn: want.Rounds == 0 && sources.Count > 1);
         _watch.Set(Pauses[0]);
         try
         {
@@ -152,11 +158,13 @@ internal sealed class Fetching
         }
         if (IsOver(want, by, transfer.PeerHasAll ? peer : null)) return;
         if (transfer.Outcome == TransferOutcome.Silent) _silent = [.. _silent.Where(other => other != peer).TakeLast(SilentMax), peer];
-        if (Pieces.CountOf(want.Size) > pieces) want.Asked.Remove(peer);   // a reader has come who knows a larger size
+        // A new reader has a reference with a larger size, so this peer is worth asking again.
+        if (Pieces.CountOf(want.Size) > pieces) want.Asked.Remove(peer);
         (want.Misses, want.Batch.Misses, want.HasNewPeer) = (want.Misses + 1, want.Batch.Misses + 1, true);
     }
 
-    // A peer that let a transfer stand still comes last. An asker may in truth be offering, so it is a source only for other askers.
+    // Returns the peers to ask, in order. Requesting peers come last, and within each group so do peers that timed out.
+    // A requesting peer may really be offering the file. So a download on behalf of peers may use it, but only if another peer has requested the file too.
     private List<KeyId> SourcesOf(Wanted want, List<KeyId> peers)
     {
         var askers = peers.FindAll(peer => want.Askers.Contains(Wants.TagOf(peer)));
@@ -167,7 +175,7 @@ internal sealed class Fetching
     private List<Wanted> WithPeersOf(Wanted want) =>
         [.. _wants.All.Where(other => other is { IsDue: true, IsOpen: false, Running: null, By: [var only] } && only == want.By[0])];
 
-    // A reader may have its reference from elsewhere than an object.
+    // Open attachments are also requested from the peers that this device stays connected to, because the reader's reference may not come from an object.
     private async Task<List<KeyId>> PeersAsync(Wanted want, CancellationToken cancel)
     {
         var peers = new List<KeyId>();
@@ -176,12 +184,12 @@ internal sealed class Fetching
         return peers;
     }
 
-    // Brings the note up to date. Whether it is whole is read from the store, whatever a transfer has said.
+    // Updates the attachment's record, and returns whether the download is finished. Completeness is read from the store, not from the transfer's result.
     private bool IsOver(Wanted want, List<ContentHash> by, KeyId? from)
     {
         _wants.Look(want);
         var old = _records.Find(want.Id);
-        if (old is { Pieces: null }) return Over();   // it is being added here
+        if (old is { Pieces: null }) return Over();   // The attachment is being added locally.
         if (_records.AsStored(want.Id, old) is not { } record) return _records.IsOtherObject(want.Id) && Over();
         if (from is { } peer && record.IsWhole) record = record.With(_records.Answer(peer, _setup.Today));
         var namers = record.By.Union(by).Union(want.By.Select(obj => obj.Id)).ToList();
@@ -203,11 +211,11 @@ internal sealed class Fetching
         }
     }
 
-    // A reference's size is a claim. A store counts Base64, which is a third more than the bytes.
+    // Measures the stored size, because the size in a reference is untrusted. The store counts Base64 text, which is a third larger than the bytes.
     private long BytesOf(KeptRecord record) => _setup.Journal.BytesOf(record.Id) / 4 * 3;
 
-    // The first pauses are short: a peer that has just passed the reference on is still fetching the file itself.
-    // With thousands missing, they grow so that about one question a second is left.
+    // Delays the next round. The first delays are short, because a peer that has just forwarded the reference may still be downloading the file itself.
+    // If thousands of files are missing, the delays grow so that about one request is sent each second.
     private void Rest(Wanted want, bool isAsked = false)
     {
         if (isAsked) want.HasNewPeer = false;
@@ -231,18 +239,20 @@ internal sealed class Fetching
             {
                 want.RestsUntil = null;
                 want.Asked.Clear();
-                // After the short pauses the askers have to ask anew. Else hubs would ask each other for ever.
+                // After the short delays, requesting peers must request the file again. Otherwise hubs would keep asking each other forever.
                 if (want is { Rounds: > 2, Running: null }) (want.AskedSize, want.Askers) = (null, []);
             }
         }
-        if (next != TimeSpan.MaxValue) _alarm.Set(next - now + Pauses[0]);   // those that end together are taken together
+        // Wait an extra second, so that delays that end close together are handled in one batch.
+        if (next != TimeSpan.MaxValue) _alarm.Set(next - now + Pauses[0]);
         Soon();
     }
 
-    /// <summary>Transfers that share the line.</summary>
+    /// <summary>Number of downloads that share the connection.</summary>
     public const int AtOnce = 3;
 
-    private const int RunningMax = 12;   // each may take one of the 16 places that a relay has for this device's lists and uploads, too
+    // This limit includes stalled downloads. Each may use one of a relay's 16 slots for this device, which collections and uploads also need.
+    private const int RunningMax = 12;
     private const int SilentMax = 256;
     private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(2), MoveOnAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan[] Pauses = [.. new[] { 1, 5, 60, 120, 240, 480, 600 }.Select(seconds => TimeSpan.FromSeconds(seconds))];

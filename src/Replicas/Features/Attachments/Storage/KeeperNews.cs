@@ -1,26 +1,26 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>News that reach a keeper from other processes. The numbers travel between the nodes of a cluster.</summary>
+/// <summary>Kind of event that an attachment manager receives from another process. The numeric values are sent between the nodes of a cluster.</summary>
 internal enum KeeperNews
 {
-    /// <summary>An object may name more.</summary>
+    /// <summary>An object may contain new references to attachments.</summary>
     Noticed = 1,
 
     /// <summary>An attachment was added.</summary>
     Added = 2,
 
-    /// <summary>An attachment is being read. It is said again as long as that lasts: a node can die without a word.</summary>
+    /// <summary>An attachment is being read. The event repeats while the reader is open, because a node can crash without notice.</summary>
     Open = 3,
 
     /// <summary>A peer has joined.</summary>
     Joined = 4,
 
-    /// <summary>Somebody wants to know whether a peer has an attachment.</summary>
+    /// <summary>A caller wants to know whether a peer has a copy of an attachment.</summary>
     Asked = 5,
 
-    /// <summary>Anything may have been written.</summary>
+    /// <summary>Another process may have written anything to the store.</summary>
     Written = 6,
 
-    /// <summary>A peer has asked for an attachment.</summary>
+    /// <summary>A peer has requested an attachment.</summary>
     Sought = 7,
 }

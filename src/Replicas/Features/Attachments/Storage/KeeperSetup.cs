@@ -6,16 +6,16 @@ using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Surroundings of an <see cref="AttachmentKeeper"/>: all in which a node and a page differ.</summary>
+/// <summary>Dependencies and options of an <see cref="AttachmentKeeper"/>. They hold everything that differs between a node and a web page.</summary>
 /// <param name="Journal">The store.</param>
-/// <param name="Identity">Reads private objects.</param>
-/// <param name="Types">The types known here.</param>
-/// <param name="Objects">Answers questions to objects.</param>
-/// <param name="Peers">Makes transfers.</param>
-/// <param name="Time">Clock and timers.</param>
-/// <param name="Post">Does a piece of work later, never two at once.</param>
-/// <param name="DropAsync">Deletes an object that has no name and no audience.</param>
-/// <param name="Note">Told what went wrong; it is tried again.</param>
+/// <param name="Identity">The device's key, which decrypts private objects.</param>
+/// <param name="Types">The data types that this device knows.</param>
+/// <param name="Objects">Answers queries to objects.</param>
+/// <param name="Peers">Transfers attachments to and from peers.</param>
+/// <param name="Time">The clock and timers.</param>
+/// <param name="Post">Queues a work item. It must never run two items at the same time.</param>
+/// <param name="DropAsync">Deletes an object that has no name and no allow list.</param>
+/// <param name="Note">Receives errors of background work. The work is retried later.</param>
 internal sealed record KeeperSetup(
     IJournal Journal,
     SecretKey Identity,
@@ -27,25 +27,25 @@ internal sealed record KeeperSetup(
     Func<ContentHash, Task> DropAsync,
     Action<Exception> Note)
 {
-    /// <summary>The rules. A page changes them while it runs.</summary>
+    /// <summary>The current settings. A web page can change them at run time.</summary>
     public AttachmentSettings Settings { get; set; } = new();
 
-    /// <summary>Bytes by which the store can still grow; null where nobody knows.</summary>
+    /// <summary>Returns the number of bytes by which the store can still grow, or null if that is unknown.</summary>
     public Func<long?> FreeBytes { get; init; } = () => null;
 
-    /// <summary>The rank that this device says in its hello.</summary>
+    /// <summary>The rank that this device announces in its hello message.</summary>
     public CopyRank Rank { get; init; }
 
-    /// <summary>Whether a simulator runs it: then it starts no thread, and no earlier release has written its store.</summary>
+    /// <summary>Whether a simulator runs the manager. The manager then starts no thread, and assumes that no earlier release has written the store.</summary>
     public bool IsStepped { get; init; }
 
     /// <summary>Whether other processes write to the store, and may be adding an attachment.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>Tells the keeper of a cluster's other node, as long as this one is not begun; null for none.</summary>
+    /// <summary>Forwards an event to the manager on another cluster node, while this manager is not started. Null outside a cluster.</summary>
     public Action<KeeperNews, ContentHash, long>? PassOn { get; init; }
 
-    /// <summary>Whether a relay hosts an object for others, and its operator has given it no name.</summary>
+    /// <summary>Returns whether this node only hosts an object as a relay, which means that its operator has given the object no local name.</summary>
     public bool IsOfOthers(ContentHash id) => IsHosted(id) && !new LocalNames(Journal).All.Any(name => name.Id == id);
 
     public bool IsHosted(ContentHash id) => Journal.TryGetSetting(StoreKeys.Relay + id, out _);
@@ -53,6 +53,6 @@ internal sealed record KeeperSetup(
     /// <summary>The current time, in seconds since 1970.</summary>
     public long UnixSeconds => Time.GetUtcNow().ToUnixTimeSeconds();
 
-    /// <summary>Days since 1970.</summary>
+    /// <summary>The current date, in days since 1970.</summary>
     public int Today => (int)(Time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalDays;
 }

@@ -1,28 +1,28 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>An attachment that an object names.</summary>
+/// <summary>Attachment that an object refers to, with its storage status.</summary>
 /// <param name="Attachment">The reference.</param>
-/// <param name="Here">Bytes of the file that are here.</param>
-/// <param name="IsElsewhere">Whether a peer has shown to have all of it.</param>
+/// <param name="Here">The number of bytes stored on this device.</param>
+/// <param name="IsElsewhere">Whether a peer has confirmed a complete copy.</param>
 internal sealed record KeptAttachment(Attachment Attachment, long Here, bool IsElsewhere)
 {
-    /// <summary>Whether it is the preview of another one.</summary>
+    /// <summary>Whether this attachment is the preview of another attachment.</summary>
     public bool IsPreview { get; init; }
 }
 
-/// <summary>Transfers that are left for some objects.</summary>
-/// <param name="ToFetch">Attachments that are wanted and not whole here.</param>
-/// <param name="BytesToFetch">Their missing bytes.</param>
-/// <param name="Missing">Those of them that no connected peer has given.</param>
-/// <param name="ToOffer">Attachments that a connected peer is still to get.</param>
-/// <param name="Declined">Attachments for which a relay has no room.</param>
-/// <param name="WithoutRoom">Those to fetch for which this device has no room.</param>
+/// <summary>Counts of the attachment transfers that remain for some objects.</summary>
+/// <param name="ToFetch">The attachments that should be downloaded, and are still incomplete.</param>
+/// <param name="BytesToFetch">The missing bytes of those attachments.</param>
+/// <param name="Missing">The attachments to download that no connected peer has delivered.</param>
+/// <param name="ToOffer">The attachments that a connected peer has yet to receive or confirm.</param>
+/// <param name="Declined">The attachments for which a relay has no space.</param>
+/// <param name="WithoutRoom">The attachments to download for which this device has no space.</param>
 internal sealed record AttachmentsOwed(int ToFetch, long BytesToFetch, int Missing, int ToOffer, int Declined, int WithoutRoom)
 {
-    /// <summary>Attachments that no connected peer has, or is about to fetch.</summary>
+    /// <summary>Number of attachments that no connected peer has or is about to download.</summary>
     public int OnlyHere { get; init; }
 
-    /// <summary>Whether relays are still being told which attachments are needed.</summary>
+    /// <summary>Whether reminders are still being sent, which tell relays that attachments are still needed.</summary>
     public bool IsReminding { get; init; }
 
     /// <summary>Whether nothing more can be done with the peers that are connected.</summary>

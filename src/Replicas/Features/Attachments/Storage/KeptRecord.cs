@@ -3,32 +3,37 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>The keeper's note of an attachment that is here, in whole or in part. A reference to nothing has none.</summary>
+/// <summary>
+/// Stored record about an attachment that is completely or partly on this device. A reference alone, without stored entries, gets no record.
+/// </summary>
 /// <param name="Id">The attachment.</param>
 internal sealed record KeptRecord(ContentHash Id)
 {
-    /// <summary>Pieces that it has in all; null while it is being added.</summary>
+    /// <summary>Total number of pieces, or null while the attachment is being added.</summary>
     public int? Pieces { get; init; }
 
-    /// <summary>Pieces that are here.</summary>
+    /// <summary>Number of pieces stored on this device.</summary>
     public int Here { get; init; }
 
-    /// <summary>Bytes that have been fetched, if it is small enough to come unasked. They count towards the share of each object in <see cref="By"/>.</summary>
+    /// <summary>
+    /// Bytes downloaded, if the file is small enough for automatic download or was fetched for a peer.
+    /// They count towards the quota of each object in <see cref="By"/>.
+    /// </summary>
     public long Fetched { get; init; }
 
-    /// <summary>When it was added or opened last, in seconds since 1970; 0 for never.</summary>
+    /// <summary>Time at which the attachment was last added or opened, in seconds since 1970, or 0 for never.</summary>
     public long Used { get; init; }
 
-    /// <summary>Daily looks in a row that found no name.</summary>
+    /// <summary>Number of consecutive daily scans that found no reference to the attachment.</summary>
     public int Looks { get; init; }
 
-    /// <summary>When the last of them was, in seconds since 1970.</summary>
+    /// <summary>Time of the last daily scan that was counted for the attachment, in seconds since 1970.</summary>
     public long Looked { get; init; }
 
-    /// <summary>The objects that have ever named it here.</summary>
+    /// <summary>The local objects that refer to the attachment, or once did.</summary>
     public IReadOnlyList<ContentHash> By { get; init; } = [];
 
-    /// <summary>The last answers of peers.</summary>
+    /// <summary>Each peer's latest answer about whether it has the attachment.</summary>
     public IReadOnlyList<PeerAnswer> Peers { get; init; } = [];
 
     public bool IsWhole => Here >= Pieces;
@@ -37,7 +42,7 @@ internal sealed record KeptRecord(ContentHash Id)
 
     public KeptRecord With(PeerAnswer answer) => this with { Peers = [.. Peers.Where(old => old.Peer != answer.Peer).TakeLast(PeersMax - 1), answer] };
 
-    /// <summary>With the outcome of an offer. The same answer twice on one day is no news, and no reason for a longer pause.</summary>
+    /// <summary>Returns a copy with the outcome of an offer. A refusal that repeats before the back-off has expired does not lengthen the back-off.</summary>
     public KeptRecord With(PeerAnswer yes, TransferOutcome outcome)
     {
         var old = AnswerOf(yes.Peer);
@@ -56,7 +61,7 @@ internal sealed record KeptRecord(ContentHash Id)
         ("pieces", Pieces ?? -1),
         ("used", Used)));
 
-    /// <summary>Null for a damaged note: the next look makes a new one, and counts from the start.</summary>
+    /// <summary>Parses a stored record. Returns null if it is damaged; the next scan then creates a new record, and counts the days from zero.</summary>
     public static KeptRecord? Read(ContentHash id, ReadOnlySpan<byte> bytes)
     {
         if (!LiteralReader.TryRead(bytes, int.MaxValue, out var literal, out _) || literal is not Literal.Map map) return null;
@@ -87,30 +92,33 @@ internal sealed record KeptRecord(ContentHash Id)
     private const int PeersMax = 64;
 }
 
-/// <summary>A peer's last answer about an attachment.</summary>
+/// <summary>A peer's latest answer about whether it has an attachment.</summary>
 /// <param name="Peer">The peer.</param>
-/// <param name="Day">When, in days since 1970.</param>
-/// <param name="Noes">Refusals in a row; 0 if it has shown to have all pieces.</param>
-/// <param name="IsFull">Whether it is a relay without room.</param>
-/// <param name="Restarts">The peer's <see cref="KeptRecords.RestartsOf"/> then.</param>
+/// <param name="Day">The date of the answer, in days since 1970.</param>
+/// <param name="Noes">The number of consecutive refusals, or 0 if the peer has confirmed all pieces.</param>
+/// <param name="IsFull">Whether the peer is a relay that had no space.</param>
+/// <param name="Restarts">The peer's restart count at that time. See <see cref="KeptRecords.RestartsOf"/>.</param>
 internal sealed record PeerAnswer(KeyId Peer, int Day, int Noes = 0, bool IsFull = false, int Restarts = 0)
 {
     public bool HasAll => Noes == 0;
 
-    /// <summary>Whether the peer is to be asked again: after a no in 1, 2, 4 and at most 30 days, otherwise on the attachment's own day.</summary>
+    /// <summary>
+    /// Returns whether to ask the peer again. Refusals back off by 1, 2, 4 and up to 30 days. A confirmation expires on the attachment's next check day.
+    /// </summary>
     public bool IsOld(ContentHash attachment, int today)
     {
-        if (today < Day) return true;   // the clock was set back
+        if (today < Day) return true;   // The clock was set back.
         return HasAll ? HasOwnDay(attachment, Day, today) : today - Day >= Math.Min(Period, 1 << Math.Min(Noes - 1, 5));
     }
 
-    /// <summary>Whether an attachment's day of each 30 is after one day, and not after another. So a store's questions spread over the month.</summary>
+    /// <summary>Returns whether the attachment's check day is later than <paramref name="after"/> and no later than <paramref name="upTo"/>.</summary>
+    /// <remarks>Each attachment has one check day in every 30, derived from its id, so that a store's requests are spread over the month.</remarks>
     public static bool HasOwnDay(ContentHash attachment, int after, int upTo)
     {
         int own = BitConverter.ToUInt16(attachment.ToBytes()) % Period;
         return (upTo + own) / Period > (after + own) / Period;
     }
 
-    /// <summary>Most days between two questions to a peer.</summary>
+    /// <summary>Maximum number of days between two requests to a peer about an attachment.</summary>
     public const int Period = 30;
 }

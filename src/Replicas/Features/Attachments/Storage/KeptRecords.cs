@@ -7,12 +7,12 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>The keeper's notes in a store. None stays in memory: other processes may write them, too.</summary>
+/// <summary>Access to the attachment records in a store. Records are not cached, because other processes may write them too.</summary>
 internal sealed class KeptRecords(IJournal journal)
 {
-    private Dictionary<ContentHash, long>? _shares;   // by object; null until one is asked for
+    private Dictionary<ContentHash, long>? _shares;   // Cache of the downloaded bytes of each object. It is null until the first use.
 
-    /// <summary>The attachments that the store has, with a note or without.</summary>
+    /// <summary>The ids of all attachments in the store, with or without a record.</summary>
     public IReadOnlySet<ContentHash> Stored => QuietObjects.In(journal).Keys.ToHashSet();
 
     public KeptRecord? Find(ContentHash id) => journal.TryGetSetting(StoreKeys.Attachment + id, out var bytes) ? KeptRecord.Read(id, bytes.Span) : null;
@@ -27,7 +27,7 @@ internal sealed class KeptRecords(IJournal journal)
 
     public void Forget(ContentHash id) => Write(id, null);
 
-    /// <summary>Bytes that were fetched for an object and are still here, also if it names them no more.</summary>
+    /// <summary>Returns the bytes that were downloaded for an object and are still stored, including files that the object no longer refers to.</summary>
     public long ShareOf(ContentHash obj)
     {
         if (_shares is not null) return _shares.GetValueOrDefault(obj);
@@ -37,22 +37,26 @@ internal sealed class KeptRecords(IJournal journal)
         return ShareOf(obj);
     }
 
-    /// <summary>Other processes may have changed notes.</summary>
+    /// <summary>Clears the cached bytes of each object, because other processes may have changed records.</summary>
     public void ForgetShares() => _shares = null;
 
-    /// <summary>Changes a note, if there is one and it differs then.</summary>
+    /// <summary>Updates a record if it exists. Nothing is written if the record stays the same.</summary>
     public void Change(ContentHash id, Func<KeptRecord, KeptRecord> change)
     {
         if (Find(id) is { } old && change(old) is var changed && changed != old) Put(changed);
     }
 
-    /// <summary>A peer's yes on some day.</summary>
+    /// <summary>Creates a peer's confirmation for the given day, with the peer's current restart count.</summary>
     public PeerAnswer Answer(KeyId peer, int day) => new(peer, day, Restarts: RestartsOf(peer));
 
-    /// <summary>How often a peer that this device stays connected to was found restarted. Answers from before the last time are void.</summary>
+    /// <summary>
+    /// Returns how often a peer that this device stays connected to was seen to restart. Its answers from before the last restart are invalid.
+    /// </summary>
     public int RestartsOf(KeyId peer) => journal.TryGetSetting(StoreKeys.AttachmentsPeer + peer, out var seen) ? BitConverter.ToInt32(seen.Span) : 0;
 
-    /// <summary>Counts a restart if the peer's instance is new. With a relay the first one counts, too: earlier releases noted none.</summary>
+    /// <summary>
+    /// Counts a restart if the peer's instance id is new. For a relay, the first id seen also counts, because earlier releases recorded no ids.
+    /// </summary>
     public void CountRestart(NearPeer peer)
     {
         var (key, instance) = (StoreKeys.AttachmentsPeer + peer.Key, BitConverter.GetBytes(peer.Instance));
@@ -62,21 +66,23 @@ internal sealed class KeptRecords(IJournal journal)
         {
             journal.PutSetting(key, (byte[])[.. BitConverter.GetBytes(isKnown || peer.IsRelay ? RestartsOf(peer.Key) + 1 : 0), .. instance]);
         }
-        catch (JournalException)   // a full store must go on asking its peers, in order to make room
+        catch (JournalException)   // A device with a full store must still be able to ask its peers, in order to free space.
         {
         }
     }
 
-    /// <summary>The note as the log would have it, not stored yet. Null if the object is not here, or is no attachment.</summary>
+    /// <summary>
+    /// Returns an unsaved record whose piece counts match the stored log. Returns null if the object is not stored, or is not an attachment.
+    /// </summary>
     public KeptRecord? AsStored(ContentHash id, KeptRecord? old)
     {
         if (!journal.Contains(id, id) || (old?.Pieces ?? PiecesOf(id)) is not { } pieces) return null;
-        var log = journal.ReadLog(id);   // its index would hash every piece
+        var log = journal.ReadLog(id);   // Read the log instead of its index, because building the index would hash every piece.
         int entries = log.Start.Count + log.Rest.Count();
         return entries == 0 ? null : (old ?? new(id)) with { Pieces = pieces, Here = entries - 1 };
     }
 
-    /// <summary>Whether an object is here that is no attachment. Anybody can write its id into a reference.</summary>
+    /// <summary>Returns whether the id belongs to a stored object that is not an attachment. Anybody can write such an id into a reference.</summary>
     public bool IsOtherObject(ContentHash id) => journal.Contains(id, id) && PiecesOf(id) is null;
 
     private void Write(ContentHash id, KeptRecord? record)

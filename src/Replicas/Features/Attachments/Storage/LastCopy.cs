@@ -3,14 +3,14 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>The check before an object is deleted: whether something of it is on this device alone. Source: docs/deleting.md.</summary>
+/// <summary>Check before an object is deleted, for changes or attachments that exist only on this device. Source: docs/deleting.md.</summary>
 internal static class LastCopy
 {
-    /// <summary>What would be lost, in words; null for nothing.</summary>
-    /// <param name="handle">The object, which is here.</param>
-    /// <param name="kept">The keeper of attachments.</param>
+    /// <summary>Returns a description of the data that a deletion might lose, or null if it would lose nothing.</summary>
+    /// <param name="handle">The object, which must be stored locally.</param>
+    /// <param name="kept">The attachment manager.</param>
     /// <param name="isConnected">Whether any peer is connected.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public static async Task<string?> LossAsync(ObjectHandle handle, AttachmentKeeper kept, bool isConnected, CancellationToken cancel)
     {
         if (await kept.OnlyHereAsync(handle.Id, cancel).ConfigureAwait(false) is { Count: > 0 } files)
@@ -21,7 +21,7 @@ internal static class LastCopy
         }
         if ((await handle.StatusAsync(cancel).ConfigureAwait(false)).Part is { Unconfirmed: var count })
             return count > 0 ? $"{count} of your changes are not confirmed by a peer yet" : null;
-        // An object that slept has to be woken first, and peers then say what they have.
+        // A passivated object must be loaded first, and its peers then need time to announce their heads.
         var wait = new SyncWait(SyncGoal.PeerHasOurs) { Patience = isConnected ? PeersAnswerWithin : TimeSpan.Zero };
         return await wait.ForAsync(handle, cancel).ConfigureAwait(false) ? null : "no connected peer has all of the object, so this may be the last copy";
     }

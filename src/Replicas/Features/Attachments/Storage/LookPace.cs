@@ -1,14 +1,14 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Pauses of a look through the store, which keep it near a hundredth of the processor's time.</summary>
-/// <remarks>They go by counts, not by measured time: so they are the same on a virtual clock.</remarks>
-/// <param name="turns">The keeper's thread.</param>
-/// <param name="isAwaited">Whether somebody waits for the look. Then it only lets others have their turn.</param>
+/// <summary>Throttle for a scan of the store. Its pauses keep the scan at about 1 % of the processor's time.</summary>
+/// <remarks>The pauses depend on item counts, not on measured time, so they are the same on a virtual clock.</remarks>
+/// <param name="turns">The manager's serial queue.</param>
+/// <param name="isAwaited">Whether a caller waits for the scan. If so, the scan only yields to other work, and does not pause.</param>
 internal sealed class LookPace(Turns turns, bool isAwaited)
 {
     private int _done;
 
-    /// <summary>So many entries or items were read.</summary>
+    /// <summary>Counts entries or items that were read, and pauses once a batch is full.</summary>
     public Turns.Wait After(int work)
     {
         _done += work;

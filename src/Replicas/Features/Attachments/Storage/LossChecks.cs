@@ -30,8 +30,9 @@ internal sealed class LossChecks(
     public async Task<int> UnsavedAsync(
         ContentHash of, KeyId peer, Dictionary<ContentHash, int> saved, IReadOnlySet<ContentHash> ignored, bool canAsk)
     {
-        await turns.Back(Task.WhenAny(names.LookAtNewsAsync(of)));   // a full store refuses notes, and the names are read all the same
-        // A peer that has restarted may have been restored from a backup, so its earlier answers are void.
+        // Ignore a failure: a full store refuses to update records, but the references have been read by then.
+        await turns.Back(Task.WhenAny(names.LookAtNewsAsync(of)));
+        // A peer that has restarted may have been restored from a backup, so its earlier answers are invalid.
         await turns.Back(offering.KeptAsync());
         int restarts = records.RestartsOf(peer);
         var open = (names.Find(of)?.Named.Keys.Except(ignored) ?? []).Where(id => saved.GetValueOrDefault(id, -1) != restarts);
@@ -52,7 +53,7 @@ internal sealed class LossChecks(
         await turns.Back(names.TryLookAtOwnAsync());
         var unnamed = WholeRecords().Where(record => record.By.Count == 0 && !names.IsNamed(record.Id) && !record.Peers.Any(answer => answer.HasAll))
             .Select(record => record.Id).ToList();
-        // A reference can come and go between two looks, as that of a rejected write does.
+        // Search the history too, because a reference may be added and removed between two scans, for example by a rejected write.
         var named = await turns.Back(search.EverStoredAsync(unnamed, new(turns, isAwaited: true)));
         return unnamed.Except(named).Count();
     }

@@ -7,13 +7,15 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The question which attachments an object names. Source: docs/attachments-storage.md.</summary>
+/// <summary>Messages that ask an object which attachments it refers to. Source: docs/attachments-storage.md.</summary>
 internal static class NamingMessages
 {
-    /// <summary>Answers a <see cref="Naming"/>. Values that lost a conflict count, and so do a space's open transactions.</summary>
-    /// <param name="Since">The version of an earlier answer: then only what may be new is read, if that is quicker. Null for all.</param>
-    /// <param name="Sought">Ids that count wherever they stand.</param>
-    /// <param name="InFull">Whether the references themselves are wanted.</param>
+    /// <summary>
+    /// Query for an object's references, including those in losing values of conflicts and in open transactions. The response is <see cref="Naming"/>.
+    /// </summary>
+    /// <param name="Since">The version of an earlier response, to read only newer changes if that is faster. Null reads everything.</param>
+    /// <param name="Sought">Ids to search for in any text, even outside a reference.</param>
+    /// <param name="InFull">Whether the response includes the complete references, not only their ids and sizes.</param>
     public sealed record GetNamed(Position? Since, IReadOnlyList<ContentHash> Sought, bool InFull) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -35,7 +37,9 @@ internal static class NamingMessages
             return Naming.Of(finder, isWhole, InFull) with { Version = log.PositionOf(at), IsAll = before is null };
         }
 
-        // After a long history most of what it has touched may be gone again, and is not to be fetched.
+        // Returns the earlier version if few entries have followed it, or else null.
+        // After many entries, most of their references may have been removed again,
+        // and those files should not be downloaded.
         private DagVersion? Shortly(DagLog log, DagVersion at)
         {
             if (Since is null || !log.TryVersion(Since, out var before) || before.Tips.Length == 0 || !log.Includes(at, before)) return null;
@@ -52,7 +56,8 @@ internal static class NamingMessages
                 string name = collection.Name[(collection.Name.LastIndexOf('/') + 1)..];
                 if (name == StateCollection.Untold.Name) untold.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
                 else if (name == StateNames.Open) InTransactions(target.Scope, items, finder);
-                else if (name != StateNames.Members) finder.InItems(collection, items);   // members' first values are in their own collections
+                // Skip the list of a space's objects, because their initial values are in their own collections.
+                else if (name != StateNames.Members) finder.InItems(collection, items);
             }
             if (untold.Count > 0) InLog(target, before, at, finder, untold);
         }
@@ -62,7 +67,8 @@ internal static class NamingMessages
             foreach (var item in open) if (scope.Log.TryIndex(EntryIn(item), out int entry)) finder.InPayload(scope.TextOf(entry).Span);
         }
 
-        // The entries of a nested object or a member are the one that made it, and those that have its id.
+        // Scans the entries between two versions. If only certain nested objects are wanted, it scans their create entries and the entries
+        // that contain their ids.
         private static void InLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder, HashSet<ContentHash>? onlyOf = null)
         {
             var (log, nested) = (target.Scope.Log, new SoughtIds(onlyOf ?? []));
@@ -79,21 +85,21 @@ internal static class NamingMessages
         private const int EntriesSinceMax = 64;
     }
 
-    /// <summary>The attachments that an object names.</summary>
-    /// <param name="Ids">Their ids. One may be there twice.</param>
-    /// <param name="Sizes">The size that each reference claims.</param>
-    /// <param name="Met">The sought ids that stand anywhere in it.</param>
-    /// <param name="IsWhole">Whether all of the object could be read.</param>
-    /// <param name="Work">Items or entries that were read.</param>
+    /// <summary>Result of scanning an object for references to attachments.</summary>
+    /// <param name="Ids">The ids of the attachments, possibly with duplicates.</param>
+    /// <param name="Sizes">The size that each reference claims, in the order of the ids.</param>
+    /// <param name="Met">The searched ids that occur anywhere in the object.</param>
+    /// <param name="IsWhole">Whether the whole object could be read.</param>
+    /// <param name="Work">The number of items or entries that were read.</param>
     public sealed record Naming(ContentHash[] Ids, long[] Sizes, ContentHash[] Met, bool IsWhole, int Work)
     {
-        /// <summary>The references, where they were asked for.</summary>
+        /// <summary>The complete references if the query asked for them, or else an empty array.</summary>
         public Literal.Map[] References { get; init; } = [];
 
-        /// <summary>The version that was read; null where the store was read, and not the object.</summary>
+        /// <summary>The version that was scanned, or null if the scan read the store directly instead of querying the object.</summary>
         public Position? Version { get; init; }
 
-        /// <summary>Whether these are all, and not only those since an earlier answer.</summary>
+        /// <summary>Whether the result has all references. If false, it only has those since an earlier version.</summary>
         public bool IsAll { get; init; } = true;
 
         public static Naming Of(ReferenceFinder finder, bool isWhole, bool inFull) => new(

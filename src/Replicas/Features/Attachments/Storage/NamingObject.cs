@@ -2,20 +2,20 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>An object that may name attachments, as it was at the last look.</summary>
+/// <summary>Cached result of the last scan of an object that may refer to attachments.</summary>
 internal sealed class NamingObject(ContentHash id)
 {
     public ContentHash Id => id;
 
-    /// <summary>The attachments that it names, with the size that it claims for each.</summary>
+    /// <summary>The attachments that the object refers to, each with the size that its reference claims.</summary>
     public Dictionary<ContentHash, long> Named { get; set; } = [];
 
-    /// <summary>The version that was read; null to read all the next time.</summary>
+    /// <summary>The version that was scanned, or null if the next scan must read the whole object.</summary>
     public Position? Version { get; set; }
 
-    /// <summary>Entries that the store had when all of it was read; null if it has to be read again.</summary>
+    /// <summary>The object's entry count at its last complete scan, or null if the object must be scanned again.</summary>
     public long? Entries { get; set; }
 
-    /// <summary>Whether all could be read: no key is missing, and it is no part.</summary>
+    /// <summary>Whether the whole object could be read. It is false if a key is missing, or if the object is a partial copy.</summary>
     public bool IsWhole { get; set; }
 }

@@ -9,35 +9,39 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Knowledge of which objects name which attachments. It is in memory alone, and each start reads it from the marked objects.</summary>
-/// <param name="setup">The surroundings.</param>
-/// <param name="turns">The keeper's thread.</param>
-/// <param name="records">The notes of attachments that are here.</param>
-/// <param name="wants">Told what is named, and what is named no more.</param>
+/// <summary>In-memory index of the attachments that each object refers to. It is rebuilt from the marked objects at each start.</summary>
+/// <param name="setup">The manager's dependencies.</param>
+/// <param name="turns">The manager's serial queue.</param>
+/// <param name="records">The stored attachment records.</param>
+/// <param name="wants">The download queue, which is notified of added and removed references.</param>
 internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords records, Wants wants)
 {
     private readonly Dictionary<ContentHash, NamingObject> _objects = [];
     private Task _looking = Task.CompletedTask;
 
-    /// <summary>This device's own objects that were looked into.</summary>
+    /// <summary>This device's own objects that have been scanned.</summary>
     public IReadOnlyCollection<NamingObject> All => _objects.Values;
 
-    /// <summary>This device's own objects that may name attachments.</summary>
+    /// <summary>This device's own objects that may refer to attachments. Objects that it only hosts as a relay are excluded.</summary>
     public IReadOnlyList<ContentHash> OwnMarked => [.. NamingMarks.In(setup.Journal).Union(_objects.Keys).Where(id => !setup.IsOfOthers(id))];
 
-    /// <summary>Told of attachments that are here, and have got a new name.</summary>
+    /// <summary>Called with the stored attachments that have gained a reference.</summary>
     public required Action<IReadOnlyList<ContentHash>> Named { get; init; }
 
     public NamingObject? Find(ContentHash id) => _objects.GetValueOrDefault(id);
 
     public bool IsNamed(ContentHash attachment) => _objects.Values.Any(obj => obj.Named.ContainsKey(attachment));
 
-    /// <summary>The objects that name an attachment. One that could not be read whole counts if it has ever done so.</summary>
+    /// <summary>
+    /// Returns the objects that refer to an attachment. An object that could not be read in full counts if it has ever referred to the attachment.
+    /// </summary>
     public HashSet<ContentHash> NamersOf(KeptRecord record) =>
         [.. _objects.Values.Where(obj => obj.Named.ContainsKey(record.Id) || (!obj.IsWhole && record.By.Contains(obj.Id))).Select(obj => obj.Id)];
 
-    /// <summary>Those of an object's peers that keep its attachments. A peer that only carries a private object sees no reference in it.</summary>
-    /// <remarks>A relay counts all the same: devices remind it of the files.</remarks>
+    /// <summary>
+    /// Filters an object's peers to those that retain its attachments. A peer that stores a private object without its key sees no references.
+    /// </summary>
+    /// <remarks>A relay always counts, because devices remind it of the files.</remarks>
     public async Task<List<NearPeer>> KeepersAsync(ContentHash id, IEnumerable<NearPeer> peers)
     {
         List<NearPeer> all = [.. peers];
@@ -46,17 +50,19 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
         return all.FindAll(peer => peer.IsRelay || readers.Contains(peer.Key));
     }
 
-    /// <summary>Looks at the own objects that have changed. It does not throw: a full store refuses notes, and the names are read all the same.</summary>
+    /// <summary>
+    /// Scans this device's changed objects, and ignores failures. A full store refuses to update records, but the references are still read.
+    /// </summary>
     public Task TryLookAtOwnAsync() => Task.WhenAny(LookAtChangedAsync(OwnMarked, new(turns, isAwaited: true)));
 
-    /// <summary>Looks at what is new in an object.</summary>
+    /// <summary>Scans an object's changes since its last scan.</summary>
     public Task<NamingMessages.Naming> LookAtNewsAsync(ContentHash id) => InOrderAsync(id, obj => new(obj.Version, [], InFull: false));
 
-    /// <summary>Looks at all of an object.</summary>
+    /// <summary>Scans a whole object.</summary>
     public Task<NamingMessages.Naming> LookAtAsync(ContentHash id, IReadOnlyList<ContentHash> sought, bool inFull = false) =>
         InOrderAsync(id, _ => new(null, sought, inFull));
 
-    /// <summary>Looks at all of some objects, unless they are as they were.</summary>
+    /// <summary>Scans each of the given objects in full, unless its entry count is the same as at its last complete scan.</summary>
     public async Task LookAtChangedAsync(IReadOnlyList<ContentHash> ids, LookPace pace)
     {
         var counts = setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
@@ -68,7 +74,7 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
             await turns.Back(Task.WhenAny(look));
             if (!look.IsCompletedSuccessfully)
             {
-                failed = look;   // after the others
+                failed = look;   // The failure is thrown after the other objects were scanned.
                 continue;
             }
             var naming = await turns.Back(look);
@@ -78,16 +84,16 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
         await turns.Back(failed);
     }
 
-    /// <summary>The rules have changed, or attachments have gone: the next look takes up all again.</summary>
+    /// <summary>Makes the next scan read every object in full. Call it when the settings have changed, or attachments were deleted.</summary>
     public void ForgetVersions()
     {
         foreach (var obj in _objects.Values) (obj.Version, obj.Entries) = (null, null);
     }
 
-    /// <summary>Reads an object that is not this device's own. Nothing is fetched for it.</summary>
+    /// <summary>Scans an object without updating the index, so that nothing is downloaded for it.</summary>
     public Task<NamingMessages.Naming> ReadOnlyAsync(ContentHash id, IReadOnlyList<ContentHash> sought) => ReadAsync(id, new(null, sought, InFull: false));
 
-    // An earlier answer must not take the place of a later one.
+    // Runs scans one after another, so that an earlier result cannot overwrite a later one.
     private Task<NamingMessages.Naming> InOrderAsync(ContentHash id, Func<NamingObject, NamingMessages.GetNamed> question)
     {
         var look = LookAsync(_looking);
@@ -98,7 +104,7 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
         {
             await turns.Back(Task.WhenAny(before));
             if (!_objects.TryGetValue(id, out var obj)) _objects.Add(id, obj = new(id));
-            (obj.IsWhole, obj.Entries) = (false, null);   // also where reading fails
+            (obj.IsWhole, obj.Entries) = (false, null);   // Reset these first, so that they stay reset if the scan fails.
             var naming = await turns.Back(ReadAsync(id, question(obj)));
             Take(obj, naming);
             if (obj.Named.Count > 0) NamingMarks.Set(setup.Journal, id);
@@ -126,7 +132,7 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
             if (record is { IsWhole: true } or { Pieces: null }) continue;
             wants.Name(obj, id, size, batch);
         }
-        // Last, since a full store refuses them. Then all is read again the next time.
+        // Write the records last, because a full store refuses them. The version then stays null, and the next scan reads the whole object.
         obj.Version = null;
         foreach (var record in named) records.Put(record with { Looks = 0, By = [.. record.By.Union([obj.Id])] });
         (obj.Version, obj.IsWhole) = (naming.Version, naming.IsWhole);
@@ -140,7 +146,7 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
         return sizes;
     }
 
-    // A second reference that claims another size must not keep the file away.
+    // Chooses between two claimed sizes, so that a second reference with a wrong size cannot prevent the automatic download.
     private long Believed(long one, long other) => Math.Max(one, other) <= setup.Settings.FetchMax ? Math.Max(one, other) : Math.Min(one, other);
 
     private async Task<NamingMessages.Naming> ReadAsync(ContentHash id, NamingMessages.GetNamed get)
@@ -148,7 +154,7 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
         var (part, finder) = (new StoredPart(setup.Journal, id), new ReferenceFinder(get.Sought));
         bool isWhole = false;
         if (part.Terms is not null) InPart(part, finder);
-        else if (!setup.Journal.Contains(id, id)) isWhole = true;   // it was dropped
+        else if (!setup.Journal.Contains(id, id)) isWhole = true;   // The object was deleted.
         else
         {
             try
@@ -163,13 +169,13 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
             }
             catch (HhsException shut) when (shut.Why == LocalObject.NotForUs || !IsReadable(id))
             {
-                // It names nothing that can be seen, and may name anything.
+                // The object cannot be decrypted, so the result is empty and marked as incomplete.
             }
         }
         return NamingMessages.Naming.Of(finder, isWhole, get.InFull);
     }
 
-    // A pending invitation explains the refusal in its own words.
+    // A private object whose invitation was refused throws a different error, so check for that stored refusal too.
     private bool IsReadable(ContentHash id) => !setup.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out _);
 
     private static void InPart(StoredPart part, ReferenceFinder finder)

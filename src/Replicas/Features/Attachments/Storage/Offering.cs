@@ -5,10 +5,10 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Offers of attachments, and reminders that keep a relay from dropping what is still named.</summary>
+/// <summary>Uploader of attachments. It offers them to peers, and reminds relays of referenced files so that the relays do not delete them.</summary>
 /// <remarks>
-/// An offer is also the one way to learn whether a peer has an attachment: a relay takes what it lacks, and other peers say yes or no.
-/// The notes keep the answers as hints, which plan offers and are shown. A deletion and "synced" rely on <see cref="AskAsync"/> alone.
+/// An offer is also the only way to learn whether a peer has an attachment: a relay downloads a file that it lacks, and other peers answer yes or no.
+/// The stored answers are only hints for scheduling and display. Deletions and the "synced" status rely on <see cref="AskAsync"/> alone.
 /// </remarks>
 internal sealed class Offering
 {
@@ -18,9 +18,10 @@ internal sealed class Offering
     private readonly NamingObjects _names;
     private readonly Alarm _alarm;
     private readonly PriorityQueue<(ContentHash Id, KeyId Peer), (bool CanWait, int Silences, int Pieces, long Number)> _due = new();
-    private readonly Dictionary<(ContentHash Id, KeyId Peer), TaskCompletionSource<TransferOutcome>> _planned = [];   // due or running
-    private readonly Dictionary<KeyId, int> _silences = [];   // in a row
-    private readonly HashSet<KeyId> _resting = [];   // silent since the last plan
+    // The offers that are queued or running.
+    private readonly Dictionary<(ContentHash Id, KeyId Peer), TaskCompletionSource<TransferOutcome>> _planned = [];
+    private readonly Dictionary<KeyId, int> _silences = [];   // The number of consecutive timeouts of each peer.
+    private readonly HashSet<KeyId> _resting = [];   // Peers that have timed out since all offers were last scheduled. Their offers are skipped.
     private readonly HashSet<KeyId> _reminding = [];
     private long _number;
     private int _running;
@@ -31,15 +32,15 @@ internal sealed class Offering
         _alarm = new(turns, () => turns.Start(PlanAllAsync()));
     }
 
-    /// <summary>Whether the names are known, so that reminders leave none out.</summary>
+    /// <summary>Whether all references have been scanned, so that reminders will not omit any file.</summary>
     public bool MayRemind { get; set; }
 
     public bool IsPlanned(ContentHash id, KeyId peer) => _planned.ContainsKey((id, peer));
 
-    /// <summary>Goes through all notes after a pause.</summary>
+    /// <summary>Schedules the due offers and reminders for all attachments, after a delay.</summary>
     public void PlanAll(TimeSpan after) => _alarm.Set(after);
 
-    /// <summary>Begins the offers of some attachments that are due to the peers that this device stays connected to; answers those peers.</summary>
+    /// <summary>Queues the due offers of the given attachments to the peers that this device stays connected to, and returns those peers.</summary>
     public async Task<IReadOnlyList<NearPeer>> PlanAsync(Func<IEnumerable<KeptRecord>> records)
     {
         var kept = await _turns.Back(KeptAsync());
@@ -53,7 +54,9 @@ internal sealed class Offering
         Func<NearPeer, bool> IsDue(KeptRecord record) => peer => restarts.TryGetValue(peer.Key, out int count) && !Stands(record, peer, count);
     }
 
-    /// <summary>The connected peers that may download each of some attachments, or have had it. See <see cref="AttachmentAudience"/>.</summary>
+    /// <summary>
+    /// Returns a function that gives the connected peers that may download an attachment, or have confirmed it before. See <see cref="AttachmentAudience"/>.
+    /// </summary>
     public async Task<Func<KeptRecord, IEnumerable<NearPeer>>> PeersAsync(IReadOnlyList<KeptRecord> records, IReadOnlyList<NearPeer>? kept = null)
     {
         kept ??= await _turns.Back(KeptAsync());
@@ -64,15 +67,17 @@ internal sealed class Offering
             .Concat(kept.Where(peer => (isForAll && record.By.Count == 0) || record.AnswerOf(peer.Key) is { HasAll: true }));
     }
 
-    /// <summary>Asks now whether one of some peers has all of an attachment: each relay, and the others until one has.</summary>
-    /// <returns>The outcome is silent or declined if that of a relay is.</returns>
+    /// <summary>
+    /// Asks the given peers now whether one of them has a complete copy. It asks every relay, and other peers until one confirms, up to eight peers in all.
+    /// </summary>
+    /// <returns>The combined result. If a relay timed out or had no space, that is the outcome, even if another peer has a copy.</returns>
     public async Task<Transfer> AskAsync(KeptRecord record, IEnumerable<NearPeer> peers, bool isUrgent = true)
     {
         var (isFound, ofRelay) = (false, default(TransferOutcome?));
         var likeliestFirst = peers.DistinctBy(peer => peer.Key).OrderByDescending(peer => (peer.IsRelay, record.AnswerOf(peer.Key) is { HasAll: true }));
         foreach (var peer in likeliestFirst.Take(PeersMax).TakeWhile(peer => peer.IsRelay || !isFound))
         {
-            // A relay takes part of a file before it declines it, so that question is not cheap.
+            // A full relay is not asked again too soon, because it downloads part of the file before it declines.
             bool isFull = record.AnswerOf(peer.Key) is { IsFull: true } && Stands(record, peer, _records.RestartsOf(peer.Key));
             var outcome = isFull ? TransferOutcome.Declined : await _turns.Back(Plan(record, peer.Key, isUrgent));
             isFound |= outcome == TransferOutcome.Whole;
@@ -81,7 +86,7 @@ internal sealed class Offering
         return new(ofRelay ?? (isFound ? TransferOutcome.Whole : TransferOutcome.No), isFound);
     }
 
-    /// <summary>The peers that this device stays connected to. It notes which of them have restarted.</summary>
+    /// <summary>Returns the peers that this device stays connected to, and records which of them have restarted.</summary>
     public async Task<IReadOnlyList<NearPeer>> KeptAsync()
     {
         var kept = await _turns.Back(_setup.Peers.PeersAsync(null, _turns.Ended));
@@ -89,7 +94,8 @@ internal sealed class Offering
         return kept;
     }
 
-    // A relay that has restarted may have lost its disk. Other peers fetch by themselves what they lack.
+    // Returns whether a peer's stored answer is still valid. A relay's answer ends with a restart, because the relay may have lost its disk.
+    // Other peers download missing files by themselves.
     private bool Stands(KeptRecord record, NearPeer peer, int restarts) =>
         record.AnswerOf(peer.Key) is { } answer && !answer.IsOld(record.Id, _setup.Today) && (answer.Restarts == restarts || !peer.IsRelay);
 
@@ -110,7 +116,7 @@ internal sealed class Offering
         return answer.Task;
     }
 
-    // Urgent questions have places of their own, since three videos can take hours.
+    // Urgent offers have extra slots, because three video uploads can take hours.
     private void BeginDue()
     {
         while (_due.TryPeek(out var offer, out var order) && _running < (order.CanWait ? AtOnce : 2 * AtOnce))
@@ -150,7 +156,8 @@ internal sealed class Offering
         PlanAll(TimeSpan.FromMinutes(Math.Min(silences, RestMinutesMax)));
     }
 
-    // The store keeps one day for each peer, and nothing for each reference: thousands may lead to nothing. Whole ones are offered instead.
+    // Reminds a peer of the referenced files that are incomplete locally. Complete files are offered instead.
+    // The store has one date for each peer and nothing for each reference, because thousands of references may point to files that do not exist.
     private async Task RemindAsync(KeyId peer)
     {
         try
@@ -158,7 +165,7 @@ internal sealed class Offering
             var (key, today) = (StoreKeys.AttachmentsReminded + peer, _setup.Today);
             int? last = _setup.Journal.TryGetSetting(key, out var day) && day.Length == sizeof(int) ? BitConverter.ToInt32(day.Span) : null;
             if (last == today || _names.All.All(obj => obj.Named.Count == 0)) return;
-            // The first time, all are due that are too large to be fetched: no transfer will count as their use.
+            // The first time, remind the peer of all files that are too large for automatic download, because no transfer will count as a use of them.
             var due = _names.All.Where(obj => !IsKeptFrom(obj.Id, peer)).SelectMany(obj => obj.Named)
                 .Where(file => last is { } before ? PeerAnswer.HasOwnDay(file.Key, before, today) : file.Value > _setup.Settings.FetchMax);
             foreach (var id in due.Select(file => file.Key).Distinct().ToList().Where(id => _records.Find(id) is not { IsWhole: true }))

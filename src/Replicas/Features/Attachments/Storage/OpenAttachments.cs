@@ -51,7 +51,7 @@ internal sealed class OpenAttachments(
             if (want.By.Count == 0 && role.IsStarted) scans.Search(isAwaited: true);
         }
         if (record is null || role.IsForwarding || (old is null && setup.IsHosted(id))) return;
-        // Each is a write to the disk, and nobody cares for the minute.
+        // Update the time of last use only every ten minutes, because each update is a disk write.
         bool isOutdated = record != old || record.Looks > 0 || Math.Abs(setup.UnixSeconds - record.Used) >= UsedSecondsMin;
         if (isOutdated) records.Put(record with { Looks = 0, Used = setup.UnixSeconds });
     }

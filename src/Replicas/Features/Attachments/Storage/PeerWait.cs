@@ -2,15 +2,15 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>One caller's wait for "synced". Only answers count that peers have given during it.</summary>
+/// <summary>State of one caller's wait until attachments are synced. Only answers that peers give during the wait count.</summary>
 internal sealed class PeerWait
 {
     public Dictionary<ContentHash, Task<Transfer>> Answers { get; } = [];
 
-    /// <summary>The listening peers at the last call.</summary>
+    /// <summary>The listening peers that were connected at the previous call.</summary>
     public HashSet<(KeyId Key, ulong Instance)> Servers { get; set; } = [];
 
-    /// <summary>Until when a peer's no is not final: it may be about to fetch the file.</summary>
+    /// <summary>Time until which a peer's refusal is not final, because the peer may be about to download the file.</summary>
     public TimeSpan PatientUntil { get; set; }
 
     public Task? Reminding { get; set; }

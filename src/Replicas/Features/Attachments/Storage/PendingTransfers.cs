@@ -33,7 +33,7 @@ internal sealed class PendingTransfers(
         return owed with { IsReminding = wait is { Reminding.IsCompleted: false } && turns.Now < wait.PatientUntil };
     }
 
-    // A server that has come, or come back, may lack what was confirmed before.
+    // Discards the answers if a server has connected or restarted, because that server may lack files that were confirmed earlier.
     private void Review(PeerWait wait, Dictionary<ContentHash, IReadOnlyList<NearPeer>> peers)
     {
         var servers = peers.SelectMany(of => of.Value).Where(peer => peer.Rank > CopyRank.Dialling).Select(peer => (peer.Key, peer.Instance)).ToHashSet();
@@ -41,7 +41,7 @@ internal sealed class PendingTransfers(
         wait.Servers = servers;
         if (wait.Reminding is null) turns.Start(wait.Reminding = RemindAsync());
 
-        // A device that syncs only by short commands would never get to the reminders of the files that it does not fetch.
+        // Send reminders during the wait. A device that syncs only with short commands would otherwise never send them for files that it does not download.
         async Task RemindAsync()
         {
             foreach (var want in wants.All.Where(want => !want.IsOpen && !wants.IsWantedByRule(want)).ToList())
@@ -63,7 +63,8 @@ internal sealed class PendingTransfers(
         return answer.Value.PeerHasAll ? owed : owed with { OnlyHere = owed.OnlyHere + 1 };
     }
 
-    // A peer that is no relay takes no offer: it fetches by its own rule. It is waited for as long as it goes on doing so.
+    // Returns the peers' final answer about an attachment, or null while it is pending. Only relays accept offers; other peers download by their own rules.
+    // So a refusal becomes final only when the peers have stopped making progress.
     private Transfer? FinalAnswer(PeerWait wait, KeptRecord record, IReadOnlyList<NearPeer> peers, bool mayChange)
     {
         if (wait.Answers.TryGetValue(record.Id, out var last))
@@ -86,12 +87,13 @@ internal sealed class PendingTransfers(
     private AttachmentsOwed CountMissing(AttachmentsOwed owed, KeptRecord record, PeerWait? wait)
     {
         if (wants.Find(record.Id) is not { } want || !(want.IsOpen || wants.IsWantedByRule(want))) return owed;
-        wait?.Answers[record.Id] = Task.FromResult(new Transfer(TransferOutcome.Whole, PeerHasAll: true));   // if it comes, a peer has just shown it
+        // If the download completes, a peer evidently has the file, and need not be asked.
+        wait?.Answers[record.Id] = Task.FromResult(new Transfer(TransferOutcome.Whole, PeerHasAll: true));
         long bytes = Math.Max(0, want.Size - (long)record.Here * Pieces.Bytes);
         owed = owed with { ToFetch = owed.ToFetch + 1, BytesToFetch = owed.BytesToFetch + bytes };
         bool isIdle = want.Running is null;
         if (isIdle && !want.IsOpen && !room.ForRule(0)(want)) return owed with { WithoutRoom = owed.WithoutRoom + 1 };
-        // The first short pauses are waited for: the peer may be fetching it itself.
+        // Wait through the first short back-off, because the peer may still be downloading the file itself.
         bool isGivenUp = isIdle && !want.IsDue && (want.Rounds > 1 || want.Misses == 0);
         return isGivenUp || !role.IsStarted ? owed with { Missing = owed.Missing + 1 } : owed;
     }

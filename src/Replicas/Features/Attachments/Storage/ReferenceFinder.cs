@@ -6,24 +6,24 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Search for references in payloads and in the items of a state.</summary>
-/// <param name="sought">Attachments that are about to be deleted. Their ids count in any text, as in JSON that an app has stored as a string.</param>
+/// <summary>Finder of attachment references in payloads and in the items of an object's state.</summary>
+/// <param name="sought">Attachments that are about to be deleted. Their ids count in any text, such as JSON that an app has stored as a string.</param>
 internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
 {
     private readonly SoughtIds _sought = new(sought);
 
     public List<Attachment> References { get; } = [];
 
-    /// <summary>The sought ids that were met.</summary>
+    /// <summary>The searched ids that were found.</summary>
     public HashSet<ContentHash> Met { get; } = [];
 
-    /// <summary>Whether all could be read that may have a reference.</summary>
+    /// <summary>Whether every value that may contain a reference could be parsed.</summary>
     public bool IsWhole { get; private set; } = true;
 
-    /// <summary>Payloads and items that were looked at.</summary>
+    /// <summary>Number of payloads and items that were examined.</summary>
     public int Work { get; private set; }
 
-    /// <summary>Whether a text is worth reading.</summary>
+    /// <summary>Returns whether a JSON text may contain a reference or a searched id, and so is worth parsing.</summary>
     public bool MayHaveAny(ReadOnlySpan<byte> json) => NamingMarks.AreCalledFor(json) || _sought.In(json) is not null;
 
     public void InPayload(ReadOnlySpan<byte> json)
@@ -34,14 +34,14 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         else IsWhole = false;
     }
 
-    /// <summary>Reads items of a collection. Those of a text must be in their order.</summary>
+    /// <summary>Searches the items of a collection. The runs of a shared text must be passed in document order.</summary>
     public void InItems(StateCollection collection, IEnumerable<StateItem> items)
     {
         if (collection.Name.EndsWith(StateNames.Runs, StringComparison.Ordinal)) InText(items);
         else foreach (var item in items) InItem(collection, item);
     }
 
-    // An id that was typed or edited lies in several runs.
+    // Joins the runs first, because an id that was typed or edited spans several runs.
     private void InText(IEnumerable<StateItem> runs)
     {
         if (_sought.IsEmpty) return;
@@ -57,9 +57,10 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         if ((inKey is null && !MayHaveAny(item.Value.Span)) || Read(item) is not { } value) return;
         if (collection is { IsRemoved: { } isRemoved, Find: { } find } && ItemLayout.Of(Encoding.UTF8.GetString(item.Key.Span)) is ({ } key, var property))
         {
-            // A map's item leaves its changed properties in the state when it is removed, for a concurrent change that brings it back.
+            // Skip the properties of a removed map item. They stay in the state only in case a concurrent change restores the item.
             if (isRemoved(ItemLayout.Field(key, ""))) return;
-            // Beside a removal, a property's field may be that of the removed item, and hide a value that has lost a conflict.
+            // If the item has a concurrent removal, a property's field may belong to the removed item, and hide a value that lost a
+            // conflict. So keep all properties.
             bool isBesideRemoval = value is Literal.Array candidates && candidates.Items.Length > Values(value).Count();
             if (property.Length == 0 && !isBesideRemoval && Values(value).Distinct().ToList() is [Literal.Map added]) value = WithoutChanged(added, key, find);
         }
@@ -67,7 +68,8 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         In(value);
     }
 
-    // A map's item stays in the state as it was added. A property that was changed since has a field of its own, and its first value never shows again.
+    // Returns a map item without the properties that have changed since it was added. The state stores the item as it was added, but a changed property
+    // has its own field, and its initial value is never visible again.
     private static Literal.Map WithoutChanged(Literal.Map added, string key, Func<ReadOnlyMemory<byte>, StateItem?> find) =>
         Literal.Map.FromPairs([.. added.Entries.ToArray().Where(property => find(FieldOf(key, property.Key)) is null)]);
 
@@ -84,7 +86,7 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         return null;
     }
 
-    // Of a field's candidates. Source: docs/protocol/states.md#collections.
+    // Returns the values of a field's concurrent writes. Source: docs/protocol/states.md#collections.
     private static IEnumerable<Literal> Values(Literal candidates) =>
         ((candidates as Literal.Array)?.Items.ToArray() ?? []).OfType<Literal.Array>().Where(one => one.Items.Length == 3).Select(one => one.Items[2]);
 

@@ -110,7 +110,7 @@ internal sealed class ScanScheduler
             if (HasAttachmentData) Wake();
             if (_search.IsOwed && _setup.Journal.Objects.Count > 0) _turns.After(SearchAfter, () => Search(isAwaited: false));
         }
-        catch (JournalException)   // its server is away
+        catch (JournalException)   // The store's database server is unreachable.
         {
             _turns.After(AfterFailure, StartFromStore);
         }
@@ -143,7 +143,7 @@ internal sealed class ScanScheduler
         var (pace, failures) = (new LookPace(_turns, isAwaited: false), new List<Exception>());
         _offering.PlanAll(TimeSpan.Zero);
         _records.ForgetShares();
-        // A full store refuses notes, and one object may be broken. Fetching and offering go on for all others.
+        // Each step may fail, because the store is full or one object is broken. Downloads and offers continue for the other objects.
         await _turns.Back(TryAsync(_room.LookAsync));
         await _turns.Back(TryAsync(() => RepairRecordsAsync(pace)));
         await _turns.Back(TryAsync(() => _names.LookAtChangedAsync(_names.OwnMarked, pace)));
@@ -153,7 +153,8 @@ internal sealed class ScanScheduler
         _fetchSoon();
         _failedScans = failures.Count == 0 ? 0 : _failedScans + 1;
         _dailyTimer.Set(failures.Count == 0 ? Day : AfterFailure * (1 << Math.Min(_failedScans - 1, DoublingsMax)));
-        if (failures.Count > 0 && !_turns.Ended.IsCancellationRequested) _setup.Note(failures[0]);   // a look that the end cuts short is no fault
+        // A scan that fails because of shutdown is not reported.
+        if (failures.Count > 0 && !_turns.Ended.IsCancellationRequested) _setup.Note(failures[0]);
 
         async Task TryAsync(Func<Task> step)
         {
@@ -161,7 +162,7 @@ internal sealed class ScanScheduler
             {
                 await _turns.Back(step());
             }
-            catch (Exception failure)   // whatever it is, the look does not count
+            catch (Exception failure)   // After any failure, this scan does not count towards deleting attachments.
             {
                 failures.Add(failure);
             }

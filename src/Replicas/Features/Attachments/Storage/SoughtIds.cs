@@ -2,15 +2,17 @@ using System.Text;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Search for ids in a text, however they are escaped.</summary>
-/// <remarks>JSON, URLs and HTML escape only the signs + / and =, and Base64url replaces them. So an id is known by the letters and digits between.</remarks>
+/// <summary>Search for attachment ids in a text, in any escaping.</summary>
+/// <remarks>
+/// JSON, URLs and HTML escape only the characters + / and =, and Base64url replaces them. So an id is matched by the letters and digits between them.
+/// </remarks>
 internal sealed class SoughtIds(IEnumerable<ContentHash> ids)
 {
     private readonly ILookup<int, ContentHash> _byAnchor = ids.ToLookup(AnchorOf);
 
     public bool IsEmpty => _byAnchor.Count == 0;
 
-    /// <summary>The ids that stand in a text; null for none.</summary>
+    /// <summary>Returns the ids that occur in a text, or null if there are none.</summary>
     public List<ContentHash>? In(ReadOnlySpan<byte> text)
     {
         List<ContentHash>? found = null;
@@ -26,7 +28,7 @@ internal sealed class SoughtIds(IEnumerable<ContentHash> ids)
 
     private static string[] PartsOf(ContentHash id) => id.ToString().Split('+', '/', '=');
 
-    // Four letters in a row. An id without them is as good as impossible, and is found as it is written.
+    // Returns the search key of an id: four consecutive letters or digits. An id without such a run is extremely unlikely, and is then only found unescaped.
     private static int AnchorOf(ContentHash id) =>
         BitConverter.ToInt32(Encoding.ASCII.GetBytes(PartsOf(id).FirstOrDefault(part => part.Length >= sizeof(int)) ?? id.ToString()));
 

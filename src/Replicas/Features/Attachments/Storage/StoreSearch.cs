@@ -8,16 +8,16 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Search of the whole store for objects that lack their mark, as those that an earlier release has written. It wakes no object.</summary>
-/// <remarks>It runs once in a store's life, and before each deletion.</remarks>
+/// <summary>Search of the whole store for objects that have references but no marker, such as objects written by an earlier release.</summary>
+/// <remarks>It reads the store directly, so passivated objects stay unloaded. It runs once for each store, and again before each deletion.</remarks>
 internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords records)
 {
     private IJournal Journal => setup.Journal;
 
-    /// <summary>Whether the search has never come to its end in this store.</summary>
+    /// <summary>Whether the initial search of this store has yet to finish.</summary>
     public bool IsOwed => Next != Done;
 
-    // Number of the first object that was not searched: an app may never run long enough for all.
+    // Number of the first object that has not been searched. It is stored because an app may never run long enough to search all objects.
     private long Next
     {
         get => Journal.TryGetSetting(StoreKeys.AttachmentSearch, out var next) && next.Length == sizeof(long) ? BitConverter.ToInt64(next.Span) : 0;
@@ -27,13 +27,13 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
             {
                 Journal.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(value));
             }
-            catch (JournalException)   // a full store must still list its files; the search is then done again
+            catch (JournalException)   // Listing files must also work with a full store. The search is then repeated.
             {
             }
         }
     }
 
-    /// <summary>Does what is left of the first search. It passes over the objects that a relay hosts.</summary>
+    /// <summary>Finishes the initial search. It skips objects that this node only hosts as a relay.</summary>
     public async Task CatchUpAsync(LookPace pace)
     {
         if (!IsOwed) return;
@@ -50,10 +50,14 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
         Next = Done;
     }
 
-    /// <summary>Marks each object whose history has a reference, or one of some ids. False if a damaged one may have.</summary>
-    /// <param name="sought">The ids.</param>
-    /// <param name="withTexts">Gets the other objects that hold a text. An id can stand there that none of their entries has whole.</param>
-    /// <param name="pace">The pauses.</param>
+    /// <summary>
+    /// Marks each object whose history contains a reference or one of the given ids. Returns false if a damaged object could not be searched.
+    /// </summary>
+    /// <param name="sought">The ids to search for.</param>
+    /// <param name="withTexts">
+    /// Receives the unmarked objects that contain a shared text, because such a text can contain an id that is split over several entries.
+    /// </param>
+    /// <param name="pace">The throttle for the search.</param>
     public async Task<bool> MarkAllAsync(IReadOnlyList<ContentHash> sought, ISet<ContentHash> withTexts, LookPace pace)
     {
         var (attachments, finder, isWhole) = (records.Stored, new ReferenceFinder(sought), true);
@@ -66,7 +70,7 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
         return isWhole;
     }
 
-    /// <summary>Those of some ids that the history of a marked object has.</summary>
+    /// <summary>Returns those of the given ids that occur in the history of a marked object.</summary>
     public async Task<HashSet<ContentHash>> EverStoredAsync(IReadOnlyList<ContentHash> ids, LookPace pace)
     {
         var finder = new ReferenceFinder(ids);
@@ -75,7 +79,7 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
         return finder.Met;
     }
 
-    /// <summary>Reads all payloads of an object whose type is not known here.</summary>
+    /// <summary>Searches all stored payloads of an object whose type is unknown to this device.</summary>
     public static async Task InLogAsync(IJournal journal, ContentHash id, ReferenceFinder finder, LookPace pace)
     {
         foreach (var payload in PayloadsOf(journal, id))
@@ -85,7 +89,7 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
         }
     }
 
-    // Parts are few, and small.
+    // Marks all partial copies without reading them, because they are few and small.
     private void MarkParts()
     {
         foreach (var id in StoredPart.All(Journal)) NamingMarks.Set(Journal, id);
@@ -103,7 +107,7 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
         void Read(ReadOnlyMemory<byte> payload) => (mayName, hasText) = (finder.MayHaveAny(payload.Span), hasText || payload.Span.IndexOf(TextTypeId) >= 0);
     }
 
-    // False if the object is damaged.
+    // Passes an object's payloads to a callback, decrypted if necessary. Returns false if the object is damaged.
     private async Task<bool> ReadAsync(ContentHash id, Action<ReadOnlyMemory<byte>> read, Func<bool> isEnough, LookPace pace)
     {
         try
@@ -133,7 +137,8 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
 
     private IEnumerable<ReadOnlyMemory<byte>> Decrypted(ContentHash id)
     {
-        if (!Journal.TryGetSetting(StoreKeys.Person, out _) && setup.IsHosted(id)) yield break;   // a relay's, and it is a member of nothing
+        // A relay without a user identity is a member of no object, so it cannot decrypt this one.
+        if (!Journal.TryGetSetting(StoreKeys.Person, out _) && setup.IsHosted(id)) yield break;
         var replica = StoredReplica.Read(id, Journal, new(id, Journal, 0), setup.Types);
         if (replica.Object is not SealedObject obj) yield break;
         if (new MemberSide(obj, new MemberKeys(Journal, setup.Identity)).At(replica.Log.FrontierVersion) is not var (inner, _)) yield break;
@@ -141,7 +146,7 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
     }
 
     private const long Done = long.MaxValue;
-    private const int ObjectWork = 16;   // as much as so many entries
+    private const int ObjectWork = 16;   // Opening an object counts as much work as reading this many entries.
     private static readonly byte[] TextTypeId = Encoding.UTF8.GetBytes(TextType.Id);
     private static readonly TimeSpan SaveEvery = TimeSpan.FromSeconds(10);
 }

@@ -5,10 +5,10 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>The keeper's one thread: its state is touched only in pieces of work that are posted here, one after another.</summary>
+/// <summary>Serial work queue of the attachment manager. The manager's state is only accessed by work items, which run one at a time.</summary>
 /// <remarks>
-/// Each await of the keeper comes back by a post. So it needs no locks, and on a stepped event loop it starts no thread: a seed replays it.
-/// After the end nothing comes back.
+/// Each await in the manager resumes through this queue. So the manager needs no locks, and starts no thread in a simulation, which keeps runs reproducible.
+/// After <see cref="End"/>, no work item or continuation runs.
 /// </remarks>
 internal sealed class Turns(KeeperSetup setup)
 {
@@ -18,23 +18,23 @@ internal sealed class Turns(KeeperSetup setup)
 
     public CancellationToken Ended => _end.Token;
 
-    /// <summary>Time since the start.</summary>
+    /// <summary>Time since the queue was created.</summary>
     public TimeSpan Now => setup.Time.GetElapsedTime(_started);
 
-    /// <summary>Does something in a turn of its own. For any thread.</summary>
+    /// <summary>Queues a work item. Any thread may call it.</summary>
     public void Post(Action work) => setup.Post(() =>
     {
         try
         {
             if (!_end.IsCancellationRequested) work();
         }
-        catch (Exception failure)   // whatever it is, the next daily look begins from the store
+        catch (Exception failure)   // Any failure is only reported, because the next daily scan rebuilds the state from the store.
         {
             setup.Note(failure);
         }
     });
 
-    /// <summary>Does a caller's work in turns. For any thread.</summary>
+    /// <summary>Runs an asynchronous operation on the queue, and returns its result. Any thread may call it.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         var done = new TaskCompletionSource<T>(setup.IsStepped ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,7 +42,7 @@ internal sealed class Turns(KeeperSetup setup)
         Post(() => OnEnd(TryAsync(), Answer));
         return done.Task.WaitAsync(cancel);
 
-        // Questions write notes, too. Their callers hear of a full disk as those of any write do.
+        // Queries also write records. If the disk is full, their callers get the same exception as for any other write.
         async Task<T> TryAsync()
         {
             try
@@ -55,7 +55,7 @@ internal sealed class Turns(KeeperSetup setup)
             }
         }
 
-        // The caller must not go on inside a turn: on an event loop its writes would be answered before they are stored.
+        // The caller must not continue inside a work item, because on an event loop its writes would then be acknowledged before they are stored.
         void Answer(Task<T> ended)
         {
             ending.Unregister();
@@ -64,13 +64,13 @@ internal sealed class Turns(KeeperSetup setup)
         }
     }
 
-    /// <summary>Begins work that nobody waits for.</summary>
+    /// <summary>Observes a background task, and reports its exception if it fails.</summary>
     public void Start(Task work) => OnEnd(work, ended =>
     {
         if (ended.Exception?.InnerException is { } failure && !_end.IsCancellationRequested) setup.Note(failure);
     });
 
-    /// <summary>Does something after a pause, unless the answer is called first.</summary>
+    /// <summary>Queues a work item after a delay. Returns an action that cancels it.</summary>
     public Action After(TimeSpan pause, Action work)
     {
         ITimer timer = null!;
@@ -91,7 +91,7 @@ internal sealed class Turns(KeeperSetup setup)
         }
     }
 
-    /// <summary>Lets others have their turn, for a time or for a moment.</summary>
+    /// <summary>Yields to other work items for the given time. With zero, it only lets the queued items run first.</summary>
     public Wait Pause(TimeSpan pause)
     {
         var over = new TaskCompletionSource();
@@ -100,7 +100,7 @@ internal sealed class Turns(KeeperSetup setup)
         return Back(over.Task);
     }
 
-    /// <summary>Waits for a task, but no longer than a time. It does not throw.</summary>
+    /// <summary>Waits until a task completes or the timeout expires. It throws in neither case.</summary>
     public Wait AtMost(TimeSpan patience, Task task)
     {
         if (task.IsCompleted) return Back(Task.CompletedTask);
@@ -114,13 +114,13 @@ internal sealed class Turns(KeeperSetup setup)
         return Back(over.Task);
     }
 
-    /// <summary>Waits for a task, and goes on in a turn.</summary>
+    /// <summary>Returns an awaitable for a task, which resumes on this queue.</summary>
     public Wait Back(Task task) => new(this, task);
 
     /// <inheritdoc cref="Back(Task)"/>
     public Wait<T> Back<T>(Task<T> task) => new(this, task);
 
-    /// <summary>Ends transfers and timers. For any thread.</summary>
+    /// <summary>Cancels all transfers and timers. Any thread may call it.</summary>
     public void End()
     {
         _end.Cancel();

@@ -2,71 +2,75 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>An attachment that is named or opened, and not whole here.</summary>
+/// <summary>Pending download of an attachment that is referenced or opened, but incomplete on this device.</summary>
 internal sealed class Wanted(ContentHash id, WantBatch batch)
 {
     public ContentHash Id => id;
 
     public WantBatch Batch => batch;
 
-    /// <summary>The objects that name it. Their peers are asked.</summary>
+    /// <summary>The objects that refer to the attachment. Their peers are asked for it.</summary>
     public List<NamingObject> By { get; } = [];
 
-    /// <summary>Its size, if it is small enough to be fetched unasked.</summary>
+    /// <summary>The attachment's size if it is small enough for automatic download, or else null.</summary>
     public long? SmallSize { get; set; }
 
-    /// <summary>Its size, while somebody reads it.</summary>
+    /// <summary>The attachment's size while a reader has it open, or else null.</summary>
     public long? OpenSize { get; set; }
 
     public bool IsOpen => OpenSize is not null;
 
-    /// <summary>Its size, while it is fetched for <see cref="Askers"/>.</summary>
+    /// <summary>The attachment's size while it is downloaded on behalf of <see cref="Askers"/>, or else null.</summary>
     public long? AskedSize { get; set; }
 
     public long Size => Math.Max(SmallSize ?? AskedSize ?? 0, OpenSize ?? 0);
 
-    /// <summary>Highest while it is read here, and lowest while nobody waits for it.</summary>
+    /// <summary>Priority of the download: 2 while a reader has the file open, 1 while a peer waits for it, and otherwise 0.</summary>
     public int Urgency => IsOpen ? 2 : AskedSize is null ? 0 : 1;
 
-    /// <summary>The latest questions of peers for it. See <see cref="Wants.TagOf"/>.</summary>
+    /// <summary>The latest requests from peers for the attachment. See <see cref="Wants.TagOf"/> for the peer's number.</summary>
     public IReadOnlyList<(long Peer, long Timestamp)> Questions { get; set; } = [];
 
-    /// <summary>The peers that wait for it.</summary>
+    /// <summary>The tags of the peers that wait for the attachment.</summary>
     public IReadOnlyList<long> Askers { get; set; } = [];
 
-    /// <summary>Bytes that the store had of it at the last look.</summary>
+    /// <summary>Bytes of the attachment that were stored at the last progress check.</summary>
     public long Stored { get; set; }
 
-    /// <summary>The peers that were asked in this round.</summary>
+    /// <summary>The peers that were asked in the current round. A round asks each peer once.</summary>
     public List<KeyId> Asked { get; } = [];
 
-    /// <summary>Questions that did not bring it.</summary>
+    /// <summary>Number of requests that did not complete the download.</summary>
     public int Misses { get; set; }
 
-    /// <summary>Rounds in which all peers were asked in vain.</summary>
+    /// <summary>Number of rounds in which no peer delivered a piece.</summary>
     public int Rounds { get; set; }
 
-    /// <summary>When the next round begins; null during one.</summary>
+    /// <summary>Time at which the back-off ends and the next round begins, or null during a round.</summary>
     public TimeSpan? RestsUntil { get; set; }
 
-    /// <summary>Whether a peer has joined since the round ended, and is asked meanwhile.</summary>
+    /// <summary>Whether there may be a peer that has not been asked yet. Such a peer is asked even during the back-off.</summary>
     public bool HasNewPeer { get; set; }
 
     public bool IsDue => RestsUntil is null || HasNewPeer;
 
-    /// <summary>Ends its transfer; null without one.</summary>
+    /// <summary>Cancels the running transfer. Null if no transfer is running.</summary>
     public CancellationTokenSource? Running { get; set; }
 
-    /// <summary>Since when a peer is asked that has sent nothing yet, and whether the next peer may be asked instead.</summary>
+    /// <summary>
+    /// Start time of a request that has delivered nothing yet, and whether the next peer may be tried instead. Null if there is no such request.
+    /// </summary>
     public (TimeSpan Since, bool MayMoveOn)? Unanswered { get; set; }
 
-    /// <summary>Whether its transfer only waits, and leaves the line to another one.</summary>
+    /// <summary>Whether the transfer is only waiting, so that another download may use its slot.</summary>
     public bool IsStalled { get; set; }
 }
 
-/// <summary>References that were noticed together. Thousands that lead to nothing fall behind together, and later ones pass them.</summary>
+/// <summary>
+/// Group of references that were found in one scan. They lose priority together, so thousands of dead references cannot delay later downloads.
+/// </summary>
 internal sealed class WantBatch
 {
-    /// <summary>Questions in a row that brought none of them.</summary>
+    /// <summary>Number of consecutive requests that completed no download of this group.</summary>
     public int Misses { get; set; }
 }

@@ -3,15 +3,15 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>The attachments that are missing here, and the order in which they are fetched.</summary>
-/// <param name="setup">The surroundings.</param>
-/// <param name="records">Know each object's share.</param>
-/// <param name="changed">Called when another one may be due.</param>
+/// <summary>Download queue: the attachments that are missing on this device, and the order in which they are fetched.</summary>
+/// <param name="setup">The manager's dependencies.</param>
+/// <param name="records">The attachment records, which tell how many bytes were downloaded for each object.</param>
+/// <param name="changed">Called when another download may be due.</param>
 internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action changed)
 {
     private readonly Dictionary<ContentHash, Wanted> _wants = [];
     private readonly Dictionary<ContentHash, int> _readers = [];
-    private long? _queueMoved;   // when an opened one last got a piece while others may have had to wait for it
+    private long? _queueMoved;   // Timestamp of the last piece of an open attachment that arrived while other readers may have been queued behind it.
 
     public IReadOnlyCollection<Wanted> All => _wants.Values;
 
@@ -19,10 +19,10 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
 
     public bool IsOpen(ContentHash id) => _readers.ContainsKey(id);
 
-    /// <summary>An object names one that is not whole here.</summary>
+    /// <summary>Registers an object's reference to an attachment that is incomplete on this device.</summary>
     public void Name(NamingObject by, ContentHash id, long size, WantBatch batch)
     {
-        if (size == 0) return;   // an empty file needs no object
+        if (size == 0) return;   // An empty file needs no download.
         var want = Get(id, batch);
         if (size <= setup.Settings.FetchMax) want.SmallSize = Math.Max(want.SmallSize ?? 0, size);
         if (!want.By.Contains(by))
@@ -41,10 +41,10 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         Review(want);
     }
 
-    /// <summary>Somebody begins to read one.</summary>
+    /// <summary>Registers a reader of an attachment.</summary>
     public void Open(ContentHash id) => _readers[id] = _readers.GetValueOrDefault(id) + 1;
 
-    /// <summary>One that is being read is not whole here: all peers are asked at once.</summary>
+    /// <summary>Gives top priority to an incomplete attachment that a reader has opened, and ends its back-off.</summary>
     public Wanted Hurry(ContentHash id, long size)
     {
         var want = Get(id, new());
@@ -55,10 +55,12 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         return want;
     }
 
-    /// <summary>A peer has asked for one. Answers it if it is a large one, and is fetched for that peer from now on.</summary>
+    /// <summary>
+    /// Registers a peer's request for an attachment. Returns the download if this request starts the download of a large file, or else null.
+    /// </summary>
     /// <remarks>
-    /// An offer, a reminder and a fetch begin alike. Only a peer that has found the file nowhere asks again so soon.
-    /// A peer that has got the beginning here waits for the rest, and does not ask again.
+    /// Offers, reminders and downloads begin with the same message, so only a quickly repeated request shows that the peer has found the file nowhere.
+    /// If part of the file is stored locally, one request is enough, because the peer then waits for the rest and does not ask again.
     /// </remarks>
     public Wanted? Sought(ContentHash id, long peer)
     {
@@ -74,10 +76,10 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         return want;
     }
 
-    /// <summary>A peer's key in the one number that news between the nodes of a cluster have room for.</summary>
+    /// <summary>Returns the first 64 bits of a peer's key id. Events between cluster nodes have only one number to identify the requesting peer.</summary>
     public static long TagOf(KeyId peer) => BitConverter.ToInt64(peer.Hash.ToBytes());
 
-    /// <summary>Notes whether the store has got more of one.</summary>
+    /// <summary>Checks whether more bytes of a download were stored, and records the progress.</summary>
     public void Look(Wanted want)
     {
         long before = want.Stored;
@@ -85,7 +87,7 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         {
             want.Stored = setup.Journal.BytesOf(want.Id);
         }
-        catch (JournalException)   // its server is away, so nothing arrives
+        catch (JournalException)   // The store's database server is unreachable, so no pieces are being stored.
         {
         }
         if (want.Stored <= before) return;
@@ -93,7 +95,10 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         if (want.IsOpen && _readers.Count > Fetching.AtOnce) _queueMoved = setup.Time.GetTimestamp();
     }
 
-    /// <summary>See <see cref="IAttachmentKeeper.QueueStillForAsync"/>. One that all peers have denied for a minute waits in no queue.</summary>
+    /// <summary>
+    /// Implements <see cref="IAttachmentKeeper.QueueStillForAsync"/>.
+    /// An attachment that all peers have refused for about a minute no longer counts as queued.
+    /// </summary>
     public TimeSpan QueueStillFor(ContentHash id)
     {
         foreach (var open in _readers.Keys.Select(Find).OfType<Wanted>()) Look(open);
@@ -110,10 +115,10 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         Review(want);
     }
 
-    /// <summary>It is whole here, or no attachment.</summary>
+    /// <summary>Removes a download because the attachment is complete, is being added locally, or is not an attachment.</summary>
     public void Remove(ContentHash id) => _wants.Remove(id);
 
-    /// <summary>A peer has joined: it is asked for each, whatever it said before.</summary>
+    /// <summary>Makes every download ask the given peers again, whatever they answered before. Call it when the peers have joined.</summary>
     public void AskAgain(IReadOnlyCollection<KeyId> peers)
     {
         foreach (var want in _wants.Values)
@@ -124,7 +129,7 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         changed();
     }
 
-    /// <summary>The largest size that is fetched unasked has fallen, or risen. The next look names each again.</summary>
+    /// <summary>Stops the automatic downloads that exceed a changed size limit. If the limit has risen, the next scan adds the files that now fit.</summary>
     public void TakeFetchMax()
     {
         foreach (var want in _wants.Values.Where(want => want.SmallSize > setup.Settings.FetchMax).ToList())
@@ -134,7 +139,7 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         }
     }
 
-    /// <summary>The one to ask for next: the most urgent, then one that has not failed, then the smallest.</summary>
+    /// <summary>Returns the next download to start, or null. It prefers the highest priority, then the fewest failures, then the smallest file.</summary>
     public Wanted? Next(Func<Wanted, bool> hasRoom)
     {
         Wanted? next = null;
@@ -148,10 +153,13 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         static (int, int, int, long) RankOf(Wanted want) => (-want.Urgency, want.Batch.Misses, want.Misses, want.Size);
     }
 
-    /// <summary>Whether it is small or asked for, and an object that names it has not had its share. References to nothing take none of that.</summary>
+    /// <summary>
+    /// Returns whether the file is small or requested by a peer, and fits the quota of an object that refers to it. Only downloaded bytes use up a quota.
+    /// </summary>
     public bool IsWantedByRule(Wanted want)
     {
-        long share = want.SmallSize is null ? setup.Settings.ObjectBytesMax / 5 * 4 : setup.Settings.ObjectBytesMax;   // films leave room for photos
+        // Large files may use only four fifths of the quota, so that videos leave space for photos.
+        long share = want.SmallSize is null ? setup.Settings.ObjectBytesMax / 5 * 4 : setup.Settings.ObjectBytesMax;
         return (want.SmallSize ?? want.AskedSize) is { } size && want.By.Exists(obj => records.ShareOf(obj.Id) + size <= share);
     }
 
@@ -165,5 +173,6 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
 
     private const int AskersMax = 16;
     private const int QueuedRoundsMax = 12;
-    private static readonly TimeSpan AgainWithin = TimeSpan.FromSeconds(45);   // a reader asks again after at most 35, and others soon only after 60
+    // A waiting reader repeats its request within 35 seconds. Other downloads soon back off to 60 seconds or more.
+    private static readonly TimeSpan AgainWithin = TimeSpan.FromSeconds(45);
 }

@@ -5,21 +5,23 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Ends of your links: closes those whose time is over, and names the guests of those that are closed.</summary>
+/// <summary>Expiry of the user's access invitations. It closes expired invitations, and stores the guest's name when an invitation is closed.</summary>
 /// <remarks>Source: docs/sharing.md#invitations.</remarks>
 /// <param name="journal">The store.</param>
-/// <param name="objects">Whatever runs the objects.</param>
-/// <param name="notes">The notes about links.</param>
+/// <param name="objects">The host that runs the objects.</param>
+/// <param name="notes">The user's notes about invitations.</param>
 internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objects, OwnNotes notes)
 {
-    private readonly ConcurrentDictionary<KeyId, long> _looked = [];   // by link: the size of its object at the last look
+    private readonly ConcurrentDictionary<KeyId, long> _looked = [];   // For each invitation, the stored size of its object at the last check.
 
-    /// <summary>Looks at all links that have a note.</summary>
-    /// <remarks>A closing shuts out the guests who came in time and were not heard of. So a link stays open until a peer has said what is new.</remarks>
-    /// <param name="now">The time.</param>
-    /// <param name="patience">How long to wait for a peer: an object that was asleep has heard none yet.</param>
-    /// <param name="cancel">Ends it.</param>
-    /// <returns>Whether there was none.</returns>
+    /// <summary>Checks every invitation that has a note, and closes the expired ones.</summary>
+    /// <remarks>
+    /// Closing locks out guests who joined in time, but whose entries have not arrived. So an invitation stays open until the object has synced with a peer.
+    /// </remarks>
+    /// <param name="now">The current time.</param>
+    /// <param name="patience">How long to wait for a peer, because an object that was passivated has not synced yet.</param>
+    /// <param name="cancel">Cancels the check.</param>
+    /// <returns>True if there was no invitation to check.</returns>
     public async Task<bool> SeeToAsync(DateTimeOffset now, TimeSpan patience, CancellationToken cancel)
     {
         var all = await notes.LinksAsync().ConfigureAwait(false);
@@ -35,7 +37,8 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
         {
             await SeeToAsync(note, now, patience, cancel).ConfigureAwait(false);
         }
-        catch (HhsException)   // this device does not manage the object, or that did not answer: the note stays for the next look, and for your other devices
+        // This device is no manager of the object, or the object did not respond. The note stays for the next check, and for the user's other devices.
+        catch (HhsException)
         {
         }
     }
@@ -44,7 +47,8 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
     {
         bool isDue = note.Ends <= now;
         long size = journal.BytesOf(note.Id);
-        if (!isDue && (size == 0 || _looked.GetValueOrDefault(note.Link) == size)) return;   // the object may sleep on
+        // Nothing has changed, so the object can stay passivated.
+        if (!isDue && (size == 0 || _looked.GetValueOrDefault(note.Link) == size)) return;
         var handle = new ObjectHandle(objects, note.Id);
         var link = size == 0 ? null : (await handle.AllLinksAsync(cancel).ConfigureAwait(false)).Find(note.Link);
         var news = new SyncWait(SyncGoal.WeHaveTheirs) { Patience = patience };
@@ -59,5 +63,6 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
     }
 
     private const int TogetherMax = 64;
-    private static readonly TimeSpan UnknownFor = TimeSpan.FromDays(30);   // after its end, a link that never came here is left to the device that opened it
+    // This long after its expiry, an invitation that never reached this device is left to the device that created it.
+    private static readonly TimeSpan UnknownFor = TimeSpan.FromDays(30);
 }

@@ -4,22 +4,22 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Note about a link that you have opened, as the field <c>link KEYID</c> of home has it.</summary>
-/// <param name="Id">The object.</param>
-/// <param name="Link">The link's key id.</param>
-/// <param name="For">Your name for its guest; null for none.</param>
-/// <param name="Ends">When it is to be closed; null for never.</param>
+/// <summary>Note about an invitation that the user has created. It is stored in the field <c>link KEYID</c> of the user's home object.</summary>
+/// <param name="Id">The object that the invitation gives access to.</param>
+/// <param name="Link">The invitation's key id.</param>
+/// <param name="For">The user's name for the guest, or null.</param>
+/// <param name="Ends">The time at which the invitation expires, or null for never.</param>
 internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? For, DateTimeOffset? Ends)
 {
-    /// <summary>The name of its field.</summary>
+    /// <summary>The name of the note's field in the home object.</summary>
     public string Field => $"{Kind} {Link}";
 
-    /// <summary>The value of its field.</summary>
+    /// <summary>The value of the note's field in the home object.</summary>
     public Literal.Map Value => Literal.Map.Of(("object", Id.ToString()))
         .WithIf("for", For is null ? null : (Literal)For)
         .WithIf("ends", Ends is { } end ? (Literal)end.ToUnixTimeSeconds() : null);
 
-    /// <summary>All that a home has. A removed device names nobody.</summary>
+    /// <summary>Returns all invitation notes in a home object. The guest's name is ignored if a revoked device wrote the note.</summary>
     public static IEnumerable<AccessInvitationNote> In(HomeRecord home)
     {
         foreach (var field in home.Of(Kind))
@@ -33,12 +33,12 @@ internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? 
         }
     }
 
-    // Another device can have written anything.
+    // The value is untrusted, because another device may have written anything.
     private static DateTimeOffset? TimeIn(Literal? seconds) =>
         seconds is Literal.Number { Value: >= 0 and <= SecondsMax } number ? DateTimeOffset.FromUnixTimeSeconds((long)number.Value) : null;
 
-    /// <summary>Kind of its field.</summary>
+    /// <summary>First word of the names of these fields.</summary>
     public const string Kind = "link";
 
-    private const double SecondsMax = 253_402_300_799;   // the end of the year 9999
+    private const double SecondsMax = 253_402_300_799;   // This is the end of the year 9999.
 }

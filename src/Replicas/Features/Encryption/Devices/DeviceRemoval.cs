@@ -5,22 +5,22 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Removal of a lost device from all private objects of a person. Each result is read from the object afterwards.</summary>
-/// <param name="host">The node or tab.</param>
-/// <param name="home">The home there.</param>
-/// <param name="words">The person's recovery phrase.</param>
+/// <summary>Revocation of a lost device in all private objects of a user. Each result is verified by reading the object afterwards.</summary>
+/// <param name="host">The node or browser tab.</param>
+/// <param name="home">The user's home object on that host.</param>
+/// <param name="words">The key of the user's recovery phrase.</param>
 internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey words)
 {
     private readonly MemberSecret _person = new(words);
     private readonly HomeFetch _fetch = home.Fetch;
 
-    /// <summary>Removes the device with a key. The person's other devices bring that into the objects that they have.</summary>
-    /// <param name="device">A member key of the device, or its node's key.</param>
-    /// <param name="cancel">Ends it before anything is removed.</param>
-    /// <exception cref="HhsException">The key is no device of this person: the message says whose it is.</exception>
+    /// <summary>Revokes a device in the local objects. The user's other devices then copy the revocation into the objects that they have.</summary>
+    /// <param name="device">A member key of the device, or its node key.</param>
+    /// <param name="cancel">Cancels the operation before anything is revoked.</param>
+    /// <exception cref="HhsException">The key is not a device of this user. The message says whose key it is.</exception>
     public async Task<Removed> RunAsync(KeyId device, CancellationToken cancel = default)
     {
-        // Its texts count no more unless this device has heard of them by then.
+        // Sync first, because the revoked device's changes only count if this device has received them before the revocation.
         await _fetch.CatchUpAsync().ConfigureAwait(false);
         var homeId = HomeBeginning.Create(_person).Hash;
         if (home.Id == homeId) await home.CompleteAsync().ConfigureAwait(false);
@@ -28,7 +28,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
             : HomeRecord.Empty;
         var keys = SameDevice.KeysOf(record, device);
         var struck = await OwnOfAsync(keys, device, record).ConfigureAwait(false);
-        // The lost device may be the only one that has an object.
+        // Fetch the missing objects first, because the lost device may be the only one of the user's devices that has them.
         await _fetch.FetchAsync(record.Objects.Where(_fetch.IsWanted)).ConfigureAwait(false);
         await _fetch.NameAllAsync(record).ConfigureAwait(false);
         cancel.ThrowIfCancellationRequested();
@@ -43,8 +43,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         return new(objects, [.. record.Objects.Where(one => !_fetch.IsHere(one.Id))], written);
     }
 
-    /// <summary>The same for an app: answers the objects that the device reads no more.</summary>
-    /// <exception cref="HhsException">Also where the device still reads an object afterwards.</exception>
+    /// <summary>Revokes a device as <see cref="RunAsync"/> does, and returns the ids of the objects that the device can no longer read.</summary>
+    /// <exception cref="HhsException">The key is not a device of this user, or the device can still read an object afterwards.</exception>
     public async Task<IReadOnlyList<ContentHash>> DoneAsync(KeyId device, CancellationToken cancel = default)
     {
         var objects = (await RunAsync(device, cancel).ConfigureAwait(false)).Objects;
@@ -53,7 +53,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         return [.. objects.Select(one => one.Object.Id)];
     }
 
-    // Those of a device's keys that are this person's.
+    // Returns those keys of a device that belong to this user. Throws if there are none.
     private async Task<IReadOnlyList<KeyId>> OwnOfAsync(IReadOnlySet<KeyId> keys, KeyId given, HomeRecord record)
     {
         if (given == words.KeyId || given == OwnDevices.PaperOf(_person).Signing.KeyId)
@@ -84,20 +84,21 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         return $"{key} is {what} in {name}, and no device of this recovery phrase. {Advice.RemoveUser} {member.Person}";
     }
 
-    // Null for an object that has nothing to do with the person or the device.
+    // Revokes the device in one object. Returns null if neither the user nor the device is a member of that object.
     private async Task<InObject?> RemoveFromAsync(ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> struck)
     {
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
-        // A node that is a relay, too, has the home that the device had as a guest.
+        // Ignore the device in other users' home objects. A node that is also a relay stores the home object that the device had as a guest.
         bool isIn = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
         if (!isIn && !members.Any(one => one.Person == words.KeyId)) return null;
         var links = await obj.LinksAsync().ConfigureAwait(false);
-        // A device that came by an invitation before it got the phrase is a person of its own there.
+        // A device that joined by invitation before it got the recovery phrase is a separate member of the object.
         foreach (var guest in members.Where(one => one.Person != words.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
             await OwnDevices.TryAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
         await StrikeAsync(obj, struck).ConfigureAwait(false);
-        await OwnDevices.TryAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);   // closes the invitations that the device made
+        // This closes the invitations that the revoked device created.
+        await OwnDevices.TryAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
         var reading = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Devices.Any(keys.Contains));
@@ -122,15 +123,15 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
 
     private const string OfEarlierPhrase = $"it belongs to an earlier recovery phrase. Repeat this with that phrase, or {Advice.MoveToNewPhrase}";
 
-    /// <summary>Outcome of a removal.</summary>
-    /// <param name="Objects">The objects here.</param>
-    /// <param name="Elsewhere">Objects that home names and that are not here: the devices that have them remove it there.</param>
-    /// <param name="Written">The fields of home that the device wrote: a thief can have given names, and added objects.</param>
+    /// <summary>Result of revoking a device.</summary>
+    /// <param name="Objects">The result for each local object.</param>
+    /// <param name="Elsewhere">The objects that the home object lists, but this device lacks. The devices that have them apply the revocation.</param>
+    /// <param name="Written">The home object's fields that the revoked device wrote. A thief may have set names or added objects.</param>
     public sealed record Removed(IReadOnlyList<InObject> Objects, IReadOnlyList<HomeObject> Elsewhere, IReadOnlyList<HomeField> Written);
 
-    /// <summary>Outcome of a removal in one object.</summary>
+    /// <summary>Result of revoking a device in one object.</summary>
     /// <param name="Object">The object.</param>
-    /// <param name="WhyNot">Why the device still reads it; null if it does not.</param>
+    /// <param name="WhyNot">The reason why the device can still read the object, or null if it cannot.</param>
     /// <param name="Closed">The invitations that were closed.</param>
     /// <param name="Open">The invitations that are still open.</param>
     public sealed record InObject(HomeObject Object, string? WhyNot, IReadOnlyList<ObjectLink> Closed, IReadOnlyList<ObjectLink> Open);

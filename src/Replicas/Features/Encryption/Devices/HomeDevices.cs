@@ -5,20 +5,20 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Devices of a person, as the recovery phrase has said in home: cards of those that came, strikes of lost ones.</summary>
-/// <remarks>The phrase has signed both. So any device of the person can bring them into the other objects, as often as it likes.</remarks>
+/// <summary>A user's devices according to the log of the home object: the cards of added devices, and the revocations of lost ones.</summary>
+/// <remarks>The recovery phrase has signed the cards and revocations, so any of the user's devices can copy them into other objects at any time.</remarks>
 internal sealed class HomeDevices
 {
     private readonly KeyId _person;
     private readonly Dictionary<KeyId, Card> _cards = [];
     private readonly Dictionary<KeyId, DeviceRevocation> _strikes = [];
 
-    /// <summary>None.</summary>
+    /// <summary>Creates an empty list of devices.</summary>
     public HomeDevices()
     {
     }
 
-    /// <summary>Those that a home's log names.</summary>
+    /// <summary>Reads the devices from the log of a home object.</summary>
     public HomeDevices(PrivateLog home)
     {
         _person = home.Owners[0];
@@ -26,18 +26,19 @@ internal sealed class HomeDevices
         foreach (var strike in home.Strikes.Where(strike => strike.Person.KeyId == _person)) _strikes[KeyId.Parse(strike.Device)] = strike;
     }
 
-    /// <summary>How much was said: it only grows.</summary>
+    /// <summary>Total number of cards and revocations. It never decreases, so it serves as a version number.</summary>
     public int Said => _cards.Count + _strikes.Count;
 
-    /// <summary>All devices, also removed ones, in the order of their keys.</summary>
+    /// <summary>All devices, including revoked ones, sorted by key.</summary>
     public IReadOnlyList<KeyId> All => [.. _cards.Keys.Union(_strikes.Keys).Order()];
 
-    /// <summary>Whether the person has removed a device.</summary>
+    /// <summary>Returns whether the user has revoked a device.</summary>
     public bool IsRemoved(KeyId device) => _strikes.ContainsKey(device);
 
-    /// <summary>Says it in another object, too, where that does not know. False if that has to wait for peers, null if this device was not let in.</summary>
+    /// <summary>Copies the cards and revocations into another object that lacks them.</summary>
     /// <param name="obj">The object.</param>
     /// <param name="own">The member keys of this device.</param>
+    /// <returns>True on success, false if it must be retried later, or null if the user or this device is not a member of the object.</returns>
     public async Task<bool?> BringIntoAsync(ObjectHandle obj, IReadOnlyList<KeyId> own)
     {
         try
@@ -48,7 +49,7 @@ internal sealed class HomeDevices
             if (!members.SelectMany(one => one.Devices).Intersect(own).Any()) return null;
             foreach (var card in _cards.Values.Where(card => !IsRemoved(card.Device.KeyId) && !known.Contains(card.Device.KeyId)))
                 await SayAsync(obj, new Change.Brings(card)).ConfigureAwait(false);
-            // A device that was lost and found removes its former key, and a device that was lost does not remove itself.
+            // A device never revokes its current key. But a device that was lost and found again does revoke its former key.
             foreach (var (_, strike) in _strikes.Where(one => known.Contains(one.Key) && one.Key != own[^1]))
                 await SayAsync(obj, new Change.Strikes(strike)).ConfigureAwait(false);
             return true;
@@ -65,7 +66,8 @@ internal sealed class HomeDevices
         {
             await obj.ApplyAsync(new MemberMessages.Decide(change)).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)   // somebody there has decided otherwise, and that holds
+        // The object's rules refuse the change because of another member's decision, and that decision wins.
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
         {
         }
     }

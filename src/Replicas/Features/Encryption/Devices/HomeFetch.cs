@@ -6,29 +6,31 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Fetching of the objects that home names, and their names on this device.</summary>
-/// <param name="host">The node or tab.</param>
-/// <param name="home">The person's home there.</param>
+/// <summary>Fetcher of the objects that the user's home object lists. It also gives them their local names.</summary>
+/// <param name="host">The node or browser tab.</param>
+/// <param name="home">The user's home object on that host.</param>
 internal sealed class HomeFetch(IPersonHost host, PersonHome home)
 {
     private readonly HashSet<ContentHash> _followed = [];
 
-    /// <summary>Told how it goes with what is fetched.</summary>
+    /// <summary>Receives the progress of each fetch.</summary>
     public Action<Arriving>? Fetching { get; init; }
 
-    /// <summary>Whether a copy was left without a name the last time, since the old object's note had not come.</summary>
+    /// <summary>Whether the last naming pass left the copy of a moved object unnamed, because the old object's move notice had not arrived.</summary>
     public bool IsWaitingForNote { get; private set; }
 
-    /// <summary>Whether an object is on this device.</summary>
+    /// <summary>Returns whether an object is stored on this device.</summary>
     public bool IsHere(ContentHash id) => host.Journal.Contains(id, id);
 
-    /// <summary>An object that is here.</summary>
+    /// <summary>Returns the handle of a locally stored object.</summary>
     public Task<ObjectHandle> OpenAsync(ContentHash id) => host.FollowAsync(id);
 
-    /// <summary>Whether an object comes by itself: a device that is still yours has named it, and it was not dropped here.</summary>
+    /// <summary>
+    /// Returns whether an object is fetched automatically: an unrevoked device has listed it, and the user has not deleted it from this device.
+    /// </summary>
     public bool IsWanted(HomeObject one) => one.IsTrusted && !host.Journal.TryGetSetting(StoreKeys.Left + one.Id, out _);
 
-    /// <summary>Waits until connected peers have said what is new in the private objects here.</summary>
+    /// <summary>Waits until the local private objects have received the new entries of the connected peers.</summary>
     public async Task CatchUpAsync()
     {
         if (!await host.HasPeersAsync().ConfigureAwait(false)) return;
@@ -40,8 +42,8 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         }
     }
 
-    /// <summary>Fetches those of some objects that are not here. Answers those that no peer shows.</summary>
-    /// <remarks>Several are looked for together, so a peer that is off is waited for once.</remarks>
+    /// <summary>Fetches those of the given objects that are not stored locally. Returns the objects that no peer has delivered.</summary>
+    /// <remarks>Objects are requested in batches, so an offline peer costs one timeout for each batch.</remarks>
     public async Task<IReadOnlyList<HomeObject>> FetchAsync(IEnumerable<HomeObject> named)
     {
         HomeObject[] all = [.. named.Where(one => !IsHere(one.Id))];
@@ -65,7 +67,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         return missing;
     }
 
-    /// <summary>Looks for all objects that come by themselves, without waiting, and names those that have come.</summary>
+    /// <summary>Requests all objects that are fetched automatically, without waiting for them, and names the objects that have arrived.</summary>
     public async Task FollowAllAsync(HomeRecord record)
     {
         await NameAllAsync(record).ConfigureAwait(false);
@@ -82,18 +84,20 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         }
     }
 
-    /// <summary>The object that has a name on another device of yours, looked for from now on; null if there is none. Nobody waits for peers.</summary>
+    /// <summary>
+    /// Finds the object that has a name on another device of the user, and starts to fetch it without waiting. Returns null if there is no such object.
+    /// </summary>
     public async Task<ObjectHandle?> FollowNamedAsync(string name)
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
         var called = record.Objects.Where(one => IsWanted(one) && one.Name is not null && Accents.AreSame(one.Name, name));
-        // An object that has moved keeps its name on devices that have not heard of that.
+        // Prefer an object that has not moved, because a moved object keeps its name on devices that do not know about the move yet.
         if (called.OrderBy(one => record.MoveOf(one.Id) is not null).FirstOrDefault() is not { } found) return null;
         KeepInviter(found);
         return await FollowAsync(found).ConfigureAwait(false);
     }
 
-    /// <summary>Gives the objects here that have no name those that they have on your other devices.</summary>
+    /// <summary>Gives unnamed local objects the names that they have on the user's other devices.</summary>
     public async Task NameAllAsync(HomeRecord record)
     {
         IsWaitingForNote = false;
@@ -102,7 +106,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         foreach (var old in named.ToArray())
         {
             if (record.MoveOf(old) is not { } move || !IsHere(move.To) || !named.Add(move.To)) continue;
-            // The copy takes the old name once the owner's note says so, too: a stolen device can write into home.
+            // The copy gets the old name only once the owner's move notice in the old object agrees, because a stolen device can write to the home object.
             var notes = IsHere(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];
             if (notes.Any(note => note.To == move.To)) await PassNamesAsync(old, move.To).ConfigureAwait(false);
             else IsWaitingForNote = true;
@@ -114,7 +118,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         }
     }
 
-    /// <summary>Has this device, and then your others, go on with the copy of an object.</summary>
+    /// <summary>Switches this device from a moved object to its copy, and records the move for the user's other devices.</summary>
     public async Task FollowMoveAsync(ContentHash old, ContentHash copy)
     {
         var at = (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Frontier;
@@ -124,14 +128,14 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         await home.CompleteAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Gives the names of an object that has moved to its copy. The old one stays as <c>NAME-old</c>.</summary>
+    /// <summary>Transfers the names of a moved object to its copy. The old object is renamed to <c>NAME-old</c>.</summary>
     public async Task PassNamesAsync(ContentHash old, ContentHash copy)
     {
         var all = new LocalNames(host.Journal).All;
         if (all.Any(name => name.Id == copy)) return;
         string[] names = [.. all.Where(name => name.Id == old).Select(name => name.Name)];
         if (names.Length == 0) return;
-        // The old one first: after a crash it has a name already, and keeps it.
+        // Rename the old object first, so that it still has a name after a crash.
         string stays = $"{names[0]}-old";
         if (!names.Any(Stays)) await NameAsync(stays, old).ConfigureAwait(false);
         foreach (string name in names.Where(name => !Stays(name))) await host.NameAsync(name, copy).ConfigureAwait(false);
@@ -139,10 +143,10 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         bool Stays(string name) => name.StartsWith(stays, StringComparison.Ordinal);
     }
 
-    /// <summary>An object with the name that it has here.</summary>
+    /// <summary>Returns an object's id together with its local name.</summary>
     public HomeObject Local(ContentHash id) => new(id, new LocalNames(host.Journal).All.FirstOrDefault(name => name.Id == id).Name, null);
 
-    /// <summary>Gives an object a name, with a number behind it if another object has that name.</summary>
+    /// <summary>Gives an object a name. If another object has that name, a number is appended.</summary>
     public async Task NameAsync(string wanted, ContentHash id)
     {
         var names = new LocalNames(host.Journal);
@@ -175,14 +179,14 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         return invitation.Object == one.Id ? invitation : null;
     }
 
-    /// <summary>Why an object has not come.</summary>
+    /// <summary>Rejection for an object that no connected peer has delivered.</summary>
     public static readonly Reject Nobody = new(RejectCode.TimedOut, "nobody who is connected has it");
 
-    /// <summary>Object that is being fetched.</summary>
-    /// <param name="Number">Which one it is, from 1.</param>
-    /// <param name="Of">How many there are.</param>
-    /// <param name="Name">Its name.</param>
-    /// <param name="Entries">How many of its entries are here.</param>
+    /// <summary>Progress of fetching one object.</summary>
+    /// <param name="Number">The object's position among the fetched objects, starting at 1.</param>
+    /// <param name="Of">The total number of objects to fetch.</param>
+    /// <param name="Name">The object's name.</param>
+    /// <param name="Entries">The number of its entries that are stored so far.</param>
     internal sealed record Arriving(int Number, int Of, string Name, int Entries);
 
     private const int TogetherMax = 64;

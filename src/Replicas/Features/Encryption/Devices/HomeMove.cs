@@ -5,21 +5,21 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Field of home that says as which copy an object goes on.</summary>
+/// <summary>Field of the home object that records the move of an object to a new copy.</summary>
 /// <param name="To">The copy.</param>
-/// <param name="At">The version that was copied.</param>
+/// <param name="At">The version of the old object that was copied.</param>
 internal sealed record HomeMove(ContentHash To, Position At)
 {
-    /// <summary>The field that says so of an object.</summary>
+    /// <summary>Returns the field that records this move for the given old object.</summary>
     public (string Field, Literal.Map? Value) FieldFor(ContentHash old) =>
         ($"{Kind} {old}", Literal.Map.Of(("to", To.ToString()), ("at", Position.Of([.. At.Take(Limits.PrevEntryHashesMax)]).ToLiteral())));
 
-    /// <summary>Reads a field's value; null if it is none.</summary>
+    /// <summary>Parses a field's value. Returns null if the value is not a valid move.</summary>
     public static HomeMove? Read(Literal.Map value) =>
         ContentHash.TryParse(value.Text("to"), out var to) && value["at"] is { } named && Position.TryRead(named, Limits.PrevEntryHashesMax, out var at, out _)
             ? new(to, at) : null;
 
-    /// <summary>Number of changes in the old object that the copy lacks.</summary>
+    /// <summary>Counts the changes in the old object that the copy lacks.</summary>
     public async Task<int> LateChangesAsync(ObjectHandle old)
     {
         var entries = new List<(ContentHash Hash, Position Before, bool IsContent)>();
@@ -32,11 +32,11 @@ internal sealed record HomeMove(ContentHash To, Position At)
         }
         ContentHash[] late = [.. entries.Where(one => one.IsContent && !copied.Contains(one.Hash)).Select(one => one.Hash)];
         if (late.Length == 0) return 0;
-        // The note is a content, too, and no operation.
+        // The move notice is also encrypted content, but it is not an operation, so it is not counted.
         var operations = await old.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(late)).ConfigureAwait(false);
         return operations.Count(said => said is not null);
     }
 
-    /// <summary>Kind of these fields.</summary>
+    /// <summary>First word of the names of these fields.</summary>
     public const string Kind = "moved";
 }

@@ -5,28 +5,30 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Names that you give to people and to your devices. They are in home, so only your devices see them.</summary>
+/// <summary>Names that the user gives to other people and to devices. They are stored in the home object, so only the user's devices see them.</summary>
 /// <remarks>Source: docs/protocol/private.md#home.</remarks>
-/// <param name="home">Home, as it was read.</param>
+/// <param name="home">The contents of the home object.</param>
 internal sealed class HomeNames(HomeRecord home)
 {
-    /// <summary>The name of a person or a device; null if you gave none.</summary>
+    /// <summary>Returns the name of a person or device, or null if the user gave none.</summary>
     public string? Of(KeyId key) => NameIn(home.ValueOf(Person, key.ToString())) ?? NameIn(home.ValueOf(Device, key.ToString()));
 
-    /// <summary>A key as people see it: your name for it, or its first characters. Two keys with one name have both.</summary>
+    /// <summary>
+    /// Returns the display text for a key: its name, or else its first characters. If two keys share a name, the text has both the name and those characters.
+    /// </summary>
     public string Shown(KeyId key)
     {
         if (Of(key) is not { } name) return Short(key);
         return People(name).Union(Devices(name)).Any(other => other != key) ? $"{name} ({Short(key)})" : name;
     }
 
-    /// <summary>The people with a name: several, if two of your devices gave it while they were apart.</summary>
+    /// <summary>Returns the people who have a name. There can be several if two devices assigned the name concurrently.</summary>
     public IReadOnlyList<KeyId> People(string name) => Called(Person, name);
 
-    /// <summary>Your devices with a name. Removed ones have given theirs up.</summary>
+    /// <summary>Returns the user's devices that have a name, except revoked devices.</summary>
     public IReadOnlyList<KeyId> Devices(string name) => [.. Called(Device, name).Where(device => !home.Devices.IsRemoved(device))];
 
-    /// <summary>The keys of a kind that have a name, whatever its case.</summary>
+    /// <summary>Returns the keys of one kind, people or devices, that have a name. The comparison ignores case.</summary>
     public IReadOnlyList<KeyId> Called(string kind, string name)
     {
         var found = new List<KeyId>();
@@ -37,12 +39,12 @@ internal sealed class HomeNames(HomeRecord home)
         return found;
     }
 
-    /// <summary>Gives a person or a device a name, on all your devices.</summary>
-    /// <param name="home">Your home.</param>
+    /// <summary>Gives a person or a device a name, which syncs to all of the user's devices.</summary>
+    /// <param name="home">The user's home object.</param>
     /// <param name="kind"><see cref="Person"/> or <see cref="Device"/>.</param>
     /// <param name="key">The person or the device.</param>
     /// <param name="name">The name.</param>
-    /// <exception cref="HhsException">It cannot be a name, or another key has it.</exception>
+    /// <exception cref="HhsException">The name is invalid, or another key has it.</exception>
     public static async Task GiveAsync(PersonHome home, string kind, KeyId key, string name)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -51,10 +53,10 @@ internal sealed class HomeNames(HomeRecord home)
         await home.WriteAsync([($"{kind} {key}", Named(name))]).ConfigureAwait(false);
     }
 
-    /// <summary>The value of a field that gives a name.</summary>
+    /// <summary>Returns the field value that stores a name.</summary>
     public static Literal.Map Named(string name) => Literal.Map.Of(("name", Accents.Seen(name)));
 
-    /// <summary>Why a text cannot be a name; null if it can.</summary>
+    /// <summary>Returns the reason why a text is not a valid name, or null if it is valid.</summary>
     public static string? WhyNot(string name)
     {
         string seen = Accents.Seen(name);
@@ -63,11 +65,11 @@ internal sealed class HomeNames(HomeRecord home)
         return KeyId.TryParse(seen, out _) ? "a key id cannot be a name" : null;
     }
 
-    /// <summary>Why a key cannot have a name: another key has it. Null if it can.</summary>
+    /// <summary>Returns an error message if another key already has the name, or else null.</summary>
     public string? WhyTaken(string name, KeyId? key) => People(name).Union(Devices(name)).Where(other => other != key).ToArray() is [var other, ..]
         ? $"'{Accents.Seen(name)}' is your name for {other} already: take another name, or rename that one first" : null;
 
-    /// <summary>A name like the wanted one that nobody has: the second <c>laptop</c> is <c>laptop-2</c>.</summary>
+    /// <summary>Returns an unused name based on the wanted one. For example, the second <c>laptop</c> becomes <c>laptop-2</c>.</summary>
     public string Free(string wanted)
     {
         string stem = Accents.Seen(wanted);
@@ -77,26 +79,26 @@ internal sealed class HomeNames(HomeRecord home)
         return name;
     }
 
-    /// <summary>The first characters of a key, which stand for it where it has no name.</summary>
+    /// <summary>Returns the first characters of a key, which are displayed if the key has no name.</summary>
     public static string Short(KeyId key) => key.ToString()[..ShortLength];
 
-    // Another device can have written anything.
+    // The value is untrusted, because another device may have written anything.
     private static string? NameIn(Literal.Map? value) => value?.Text("name") is { } name && WhyNot(name) is null ? Accents.Seen(name) : null;
 
     private static bool AreSame(string name, string other) =>
         string.Equals(Accents.Spellings(name)[^1], Accents.Spellings(other)[^1], StringComparison.OrdinalIgnoreCase);
 
-    // The joiners make emoji and Persian words.
+    // Zero-width joiners are allowed, because emoji and Persian words need them.
     private static bool IsHidden(char unit) =>
         char.IsControl(unit) || (char.GetUnicodeCategory(unit) == UnicodeCategory.Format && unit is not ('\u200c' or '\u200d'));
 
-    /// <summary>Kind of the fields that name people.</summary>
+    /// <summary>First word of the fields that store the names of people.</summary>
     public const string Person = "person";
 
-    /// <summary>Kind of the fields that name your devices.</summary>
+    /// <summary>First word of the fields that store the names of the user's devices.</summary>
     public const string Device = "device";
 
-    /// <summary>Longest name, in UTF-16 units.</summary>
+    /// <summary>Maximum length of a name, in UTF-16 code units.</summary>
     public const int LengthMax = 47;
 
     private const int ShortLength = 8;

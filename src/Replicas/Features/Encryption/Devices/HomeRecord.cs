@@ -4,22 +4,22 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Contents of a person's home at one moment: its fields, and the devices that its log names.</summary>
-/// <remarks>A field's name is two words: a kind and a key, or an object and a device. Source: docs/protocol/private.md#home.</remarks>
-/// <param name="Fields">All fields, in the order of their names.</param>
-/// <param name="Devices">The person's devices.</param>
+/// <summary>Snapshot of a user's home object, the private record that lists the user's objects, devices and names.</summary>
+/// <remarks>A field's name has two words: a kind and a key, or an object id and a device. Source: docs/protocol/private.md#home.</remarks>
+/// <param name="Fields">All fields, sorted by name.</param>
+/// <param name="Devices">The user's devices, according to the object's log.</param>
 internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices Devices)
 {
-    /// <summary>That of a device without a home.</summary>
+    /// <summary>The contents to use if the device has no home object.</summary>
     public static readonly HomeRecord Empty = new([], new());
 
-    /// <summary>The names that the person has given to people and devices.</summary>
+    /// <summary>The names that the user has given to people and devices.</summary>
     public HomeNames Names => new(this);
 
-    /// <summary>Reads a home that is here. It has no fields as long as this device lacks its key.</summary>
+    /// <summary>Reads a locally stored home object. The result has no fields while this device lacks the object's key.</summary>
     public static async Task<HomeRecord> ReadAsync(ObjectHandle home)
     {
-        // The fields first: the log that is read after them has all their entries.
+        // Read the fields before the log, so that the log contains the entry of every field.
         var fields = await FieldsAsync(home).ConfigureAwait(false);
         var log = await PrivateLog.ReadAsync(home).ConfigureAwait(false);
         var read = new List<HomeField>();
@@ -31,19 +31,19 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         return new(read, new(log));
     }
 
-    /// <summary>The fields of a kind, such as <c>person</c>.</summary>
+    /// <summary>Returns the fields of one kind, such as <c>person</c>.</summary>
     public IEnumerable<HomeField> Of(string kind) => Fields.Where(field => field.Kind == kind);
 
-    /// <summary>The value of a field; null if there is none.</summary>
+    /// <summary>Returns the value of a field, or null if the field does not exist.</summary>
     public Literal.Map? ValueOf(string kind, string key) => Fields.FirstOrDefault(field => field.Kind == kind && field.Key == key)?.Value;
 
-    /// <summary>Whether a field was written by a device that was not removed since.</summary>
+    /// <summary>Returns whether the device that wrote a field has not been revoked.</summary>
     public bool IsTrusted(HomeField field) => !Devices.IsRemoved(field.Device);
 
-    /// <summary>The copy that an object goes on as since a change of the recovery phrase; null if it has not moved.</summary>
+    /// <summary>Returns an object's move to a copy after a change of the recovery phrase, or null if the object has not moved.</summary>
     public HomeMove? MoveOf(ContentHash id) => ValueOf(HomeMove.Kind, id.ToString()) is { } value ? HomeMove.Read(value) : null;
 
-    /// <summary>The objects that it names, in the order of their ids.</summary>
+    /// <summary>The private objects that the home object lists, sorted by id.</summary>
     public IReadOnlyList<HomeObject> Objects =>
     [
         .. Fields.Where(one => one.Object is not null).GroupBy(one => one.Kind).OrderBy(of => of.Key, StringComparer.Ordinal)
@@ -70,26 +70,26 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     }
 }
 
-/// <summary>A field of home.</summary>
-/// <param name="Kind">First word of its name.</param>
-/// <param name="Key">Second word of its name.</param>
-/// <param name="Value">Its value.</param>
-/// <param name="Device">The device that wrote it, as the log proves.</param>
+/// <summary>Field of the user's home object.</summary>
+/// <param name="Kind">The first word of the field's name.</param>
+/// <param name="Key">The second word of the field's name.</param>
+/// <param name="Value">The field's value.</param>
+/// <param name="Device">The device that wrote the field, as its signature in the log proves.</param>
 internal sealed record HomeField(string Kind, string Key, Literal.Map Value, KeyId Device)
 {
-    /// <summary>Its whole name.</summary>
+    /// <summary>The field's full name.</summary>
     public string Name => $"{Kind} {Key}";
 
-    /// <summary>The object that it names; null for fields of other kinds.</summary>
+    /// <summary>The object that this field lists, or null for other kinds of field.</summary>
     public ContentHash? Object => ContentHash.TryParse(Kind, out var id) ? id : null;
 }
 
-/// <summary>A private object, as home names it.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Name">Its name on a device that has it; null if it has none.</param>
-/// <param name="From">The invitation by which one has joined it; null for none.</param>
+/// <summary>Private object, as the user's home object lists it.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="Name">The object's name on a device that has it, or null if it has none.</param>
+/// <param name="From">The invitation by which a device joined the object, or null.</param>
 internal sealed record HomeObject(ContentHash Id, string? Name, string? From)
 {
-    /// <summary>False if only removed devices have named it: a thief can have added it.</summary>
+    /// <summary>False if only revoked devices have listed the object, in which case a thief may have added it.</summary>
     public bool IsTrusted { get; init; } = true;
 }

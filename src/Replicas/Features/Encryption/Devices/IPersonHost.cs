@@ -5,42 +5,42 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Host of a person's objects on one device: a node, or a tab.</summary>
+/// <summary>Host of a user's objects on one device: a node or a browser tab.</summary>
 internal interface IPersonHost
 {
     /// <summary>The store.</summary>
     IJournal Journal { get; }
 
-    /// <summary>Key of the device.</summary>
+    /// <summary>The device's key.</summary>
     SecretKey Identity { get; }
 
-    /// <summary>The name that this device has until the person gives it one.</summary>
+    /// <summary>The default name of this device, until the user gives it one.</summary>
     string DeviceName { get; }
 
-    /// <summary>How long peers are asked for an object.</summary>
+    /// <summary>How long to wait for peers to deliver an object.</summary>
     TimeSpan Patience { get; }
 
-    /// <summary>Whether there are peers that could be asked.</summary>
+    /// <summary>Returns whether this device knows any peers that it could ask.</summary>
     Task<bool> HasPeersAsync();
 
-    /// <summary>Whether one of them is connected.</summary>
+    /// <summary>Returns whether any peer is connected.</summary>
     Task<bool> IsConnectedAsync();
 
-    /// <summary>An object that is here, or is looked for from now on.</summary>
+    /// <summary>Returns an object's handle. If the object is not stored locally, it is requested from peers from now on.</summary>
     Task<ObjectHandle> FollowAsync(ContentHash id);
 
-    /// <summary>Looks no longer for an object that has not come.</summary>
+    /// <summary>Stops requesting an object that has not arrived.</summary>
     void Unfollow(ContentHash id);
 
-    /// <summary>Takes entries that no peer has sent, and judges them as if one had.</summary>
+    /// <summary>Stores locally made entries, and validates them as if a peer had sent them.</summary>
     Task TakeAsync(ContentHash id, IReadOnlyList<Entry> entries);
 
-    /// <summary>Gives an object that is here a name, whichever had it before.</summary>
+    /// <summary>Gives a local object a name. If another object has that name, it loses the name.</summary>
     Task NameAsync(string name, ContentHash id);
 
     /// <summary>Deletes an object from this device.</summary>
     Task DropAsync(ContentHash id);
 
-    /// <summary>Connects to those who are named in an invitation.</summary>
+    /// <summary>Connects to the peers that an invitation lists.</summary>
     void Dial(ObjectInvitation invitation);
 }

@@ -5,16 +5,18 @@ using Hhs.Actors.Private;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Work that this device owes to its private objects, also to those that sleep: keys for members who asked, and closings of links.</summary>
+/// <summary>
+/// Background upkeep of private objects, including passivated ones. It hands out keys to members who requested them, and closes invitations.
+/// </summary>
 /// <remarks>
-/// An open object sees to that a few seconds after something has come, and a node can end before. So the store keeps, for each object, how many entries it had
-/// when nothing was owed, and all others are looked into. Source: docs/protocol/private.md#who-lacks-a-key.
+/// A loaded object does this itself a few seconds after new entries arrive, but the node may stop before then. So the store records each object's entry count
+/// at which no work was pending, and objects with a different count are checked. Source: docs/protocol/private.md#who-lacks-a-key.
 /// </remarks>
 /// <param name="host">The device.</param>
-/// <param name="objects">Whatever runs the objects.</param>
-/// <param name="notes">The notes about links.</param>
-/// <param name="clock">The time.</param>
-/// <param name="wakeUp">Without it, it also looks when nothing has happened.</param>
+/// <param name="objects">The host that runs the objects.</param>
+/// <param name="notes">The user's notes about invitations.</param>
+/// <param name="clock">The clock.</param>
+/// <param name="wakeUp">Signals new work. If it is null, the checks run periodically even when nothing has happened.</param>
 internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnNotes notes, TimeProvider clock, WakeUp? wakeUp = null)
 {
     private readonly StoredPrivateObjects _private = new(host.Journal);
@@ -22,26 +24,28 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
 
-    /// <summary>The notes that it goes by.</summary>
+    /// <summary>The user's notes, which hold the expiry times of invitations.</summary>
     public OwnNotes Notes => notes;
 
-    /// <summary>Looks soon, and then again and again.</summary>
-    /// <param name="note">Told what went wrong; it is tried again.</param>
-    /// <param name="stopped">Cancelled when what runs the objects has stopped by itself.</param>
+    /// <summary>Starts the periodic checks. The first check runs after a short delay.</summary>
+    /// <param name="note">Receives errors. The failed work is retried.</param>
+    /// <param name="stopped">Cancelled if the host of the objects stops by itself.</param>
     public void Begin(Action<Exception> note, CancellationToken stopped = default) => _running = RunAsync(note, stopped);
 
-    /// <summary>Ends. The next start finds what is left.</summary>
+    /// <summary>Stops the checks. The next start finds the unfinished work.</summary>
     public async Task EndAsync()
     {
         _end.TrySetResult();
         if (!_running.IsCompleted) await Task.WhenAny(_running, Task.Delay(EndWithin)).ConfigureAwait(false);
     }
 
-    /// <summary>Closes the links whose time is over, where a peer is heard in time.</summary>
-    /// <returns>Whether there is no link.</returns>
+    /// <summary>Closes the expired invitations of objects that sync with a peer within the timeout.</summary>
+    /// <returns>True if there was no invitation to check.</returns>
     public Task<bool> CloseLinksAsync(TimeSpan patience, CancellationToken cancel = default) => _links.SeeToAsync(clock.GetUtcNow(), patience, cancel);
 
-    /// <summary>Writes what is owed in each private object that has grown since the last look. False if one of them has to be looked into again.</summary>
+    /// <summary>
+    /// Writes the pending upkeep entries in each private object that has grown since the last check. Returns false if an object must be checked again.
+    /// </summary>
     public async Task<bool> TendAsync(CancellationToken cancel = default)
     {
         var marks = host.Journal.Settings(StoreKeys.Tended).ToDictionary(kept => kept.Key, kept => kept.Value);
@@ -52,7 +56,8 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
             byte[] count = new byte[sizeof(long)];
             BinaryPrimitives.WriteInt64BigEndian(count, one.EntryCount);
             if (marks.Remove(StoreKeys.Tended + one.ObjectId, out var mark) && mark.Span.SequenceEqual(count)) continue;
-            if (!named.Contains(one.ObjectId) && host.Journal.TryGetSetting(StoreKeys.Relay + one.ObjectId, out _)) continue;   // hosted for others
+            // This node only hosts the object as a relay.
+            if (!named.Contains(one.ObjectId) && host.Journal.TryGetSetting(StoreKeys.Relay + one.ObjectId, out _)) continue;
             if (await OwesNothingAsync(one.ObjectId, cancel).ConfigureAwait(false)) host.Journal.PutSetting(StoreKeys.Tended + one.ObjectId, count);
             else isDone = false;
         }
@@ -60,14 +65,15 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         return isDone;
     }
 
-    // One step can make the next one possible, so only a look that wrote nothing proves it.
+    // Does an object's upkeep, and returns true if nothing was written.
+    // One write can enable another, so only a pass without writes proves that no work is pending.
     private async Task<bool> OwesNothingAsync(ContentHash id, CancellationToken cancel)
     {
         try
         {
             return await new ObjectHandle(objects, id).ApplyAsync(new LinkMessages.Tend(), cancel).ConfigureAwait(false) == id;
         }
-        catch (HhsException)   // the store is full, or the object is on its way to another node
+        catch (HhsException)   // The store is full, or the object is moving to another node.
         {
             return false;
         }
@@ -90,22 +96,22 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
             try
             {
                 var (next, isDone) = (wakeUp?.Next, true);
-                if (host.Journal.TryGetSetting(StoreKeys.Person, out _))   // a device without a person is no member of anything
+                if (host.Journal.TryGetSetting(StoreKeys.Person, out _))   // A device without a user identity is not a member of any object.
                 {
                     if (--untilTending < 0 && await TendAsync(end).ConfigureAwait(false)) untilTending = RoundsBetweenTendings;
                     isDone = await CloseLinksAsync(PeerWithin, end).ConfigureAwait(false) && untilTending >= 0;
                 }
                 if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
             }
-            catch (Exception failure) when (!end.IsCancellationRequested)   // whatever it is, the next round tries again
+            catch (Exception failure) when (!end.IsCancellationRequested)   // After any failure, the next round tries again.
             {
                 note(failure);
             }
         }
     }
 
-    private const int RoundsBetweenTendings = 10;   // after the start it matters only where a node of a cluster has failed with work owed
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(2);   // peers are connected by then, and most commands are over
+    private const int RoundsBetweenTendings = 10;   // After the first pass, another pass only matters if a cluster node has failed with work pending.
+    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(2);   // After this delay, peers are connected and most short commands have ended.
     private static readonly TimeSpan Often = TimeSpan.FromSeconds(50);
     private static readonly TimeSpan PeerWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(5);

@@ -6,15 +6,15 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Removals of devices in all private objects of a store. A person has signed each, so it holds in any object.</summary>
-/// <remarks>They are read from the store's index: no object is woken.</remarks>
+/// <summary>Device revocations from all private objects in a store. Each is signed by the device's user, so it is valid in any object.</summary>
+/// <remarks>They are read through the store's index, so passivated objects stay unloaded.</remarks>
 /// <param name="journal">The store.</param>
 internal sealed class KnownRevocations(IJournal journal)
 {
     private readonly StoredPrivateObjects _objects = new(journal);
     private Dictionary<ContentHash, (long Entries, DeviceRevocation[] Strikes)> _read = [];
 
-    /// <summary>All of them, each once.</summary>
+    /// <summary>Returns all revocations, without duplicates.</summary>
     public IReadOnlyList<DeviceRevocation> All()
     {
         var before = _read;

@@ -2,26 +2,26 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>State of one private object after a change of the recovery phrase, as it was read from the object.</summary>
-/// <param name="Id">The object, as it was before.</param>
-/// <param name="Name">Its name on this device; of one that has moved, the name of its copy. Null if it has none.</param>
+/// <summary>State of one private object after a change of the recovery phrase, as read back from the object.</summary>
+/// <param name="Id">The object's id before the change.</param>
+/// <param name="Name">The object's name on this device, or null if it has none. If the object has moved, this is the name of its copy.</param>
 public sealed record NewWordsOutcome(ContentHash Id, string? Name)
 {
-    /// <summary>Whether the new phrase alone opens the object, or its copy.</summary>
+    /// <summary>Whether the new phrase alone can decrypt the object, or its copy.</summary>
     public bool NewWordsOpen { get; init; }
 
-    /// <summary>Whether the old phrase still reads what is written from now on.</summary>
+    /// <summary>Whether the old phrase can still decrypt future changes.</summary>
     public bool OldWordsOpen { get; init; } = true;
 
-    /// <summary>The copy that the object goes on as; null if it has not moved.</summary>
+    /// <summary>The copy that replaces the object, or null if the object has not moved.</summary>
     public ContentHash? MovedTo { get; init; }
 
-    /// <summary>Members of the old object who were not let into its copy.</summary>
+    /// <summary>The members of the old object who were not added to its copy.</summary>
     public IReadOnlyList<KeyId> LeftOut { get; init; } = [];
 
-    /// <summary>Number of changes that came to the old object after it was copied. They are not in the copy.</summary>
+    /// <summary>Number of changes that reached the old object after it was copied. The copy lacks these changes.</summary>
     public int LateChanges { get; init; }
 
-    /// <summary>A sentence that says what is left to do; null if nothing is.</summary>
+    /// <summary>A sentence that tells the user which step remains, or null if none does.</summary>
     public string? Problem { get; init; }
 }

@@ -7,28 +7,28 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Move of private objects to copies that a new recovery phrase owns, and that the old one does not open.</summary>
-/// <param name="host">The node or tab, which belongs to the new phrase already.</param>
-/// <param name="home">The new home.</param>
-/// <param name="pending">The change of the phrase.</param>
-/// <param name="former">The persons of earlier phrases.</param>
-/// <param name="letsIn">Asked whether a member is let into a copy.</param>
+/// <summary>Mover of private objects to copies that a new recovery phrase owns, and that the old phrase cannot decrypt.</summary>
+/// <param name="host">The node or browser tab, which already belongs to the new phrase.</param>
+/// <param name="home">The new home object.</param>
+/// <param name="pending">The phrase change that is in progress.</param>
+/// <param name="former">The user key ids of earlier phrases.</param>
+/// <param name="letsIn">Decides whether a member is added to a copy.</param>
 internal sealed class ObjectMover(
     IPersonHost host, PersonHome home, PendingPhrase pending, IReadOnlySet<string> former, Func<ObjectMember, HomeObject, bool> letsIn)
 {
     private readonly HomeFetch _fetch = home.Fetch;
 
-    /// <summary>Deletes a copy that a crash has left incomplete: home names a move only when its copy is whole.</summary>
+    /// <summary>Deletes a copy that a crash has left incomplete. The home object records a move only after its copy is complete.</summary>
     public async Task DropIncompleteAsync(HomeRecord record)
     {
         if (pending.Copying is not { } copy || !_fetch.IsHere(copy)) return;
         if (!record.Of(HomeMove.Kind).Any(field => HomeMove.Read(field.Value)?.To == copy)) await host.DropAsync(copy).ConfigureAwait(false);
     }
 
-    /// <summary>Moves an object, or finishes its move.</summary>
+    /// <summary>Moves an object to a copy, or finishes an interrupted move.</summary>
     /// <param name="old">The object.</param>
-    /// <param name="before">Its state if it does not move.</param>
-    /// <param name="move">Its move, if home names one already.</param>
+    /// <param name="before">The outcome to report if the object cannot be moved.</param>
+    /// <param name="move">The move, if the home object already records one.</param>
     public async Task<NewWordsOutcome> MoveAsync(ObjectHandle old, NewWordsOutcome before, HomeMove? move)
     {
         try
@@ -61,7 +61,7 @@ internal sealed class ObjectMover(
     private async Task<HomeMove> CopyAsync(ObjectHandle old)
     {
         OpenStep.StayOut();
-        // The version first: a change that comes in between is counted as late, and none is missed.
+        // Read the version before the contents, so that a change in between is counted as late instead of being missed.
         var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
         var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.GetWithOldSpellings()).ConfigureAwait(false);
         var create = Entry.Make(new OwnPerson(host.Journal, host.Identity).Seal(contents.Create), Position.Empty);
@@ -83,14 +83,14 @@ internal sealed class ObjectMover(
         return move;
     }
 
-    // Answers those who stay out.
+    // Adds the approved members to the copy, and returns the members who were left out.
     private async Task<IReadOnlyList<KeyId>> LetMembersInAsync(ObjectHandle old, Position at, ObjectHandle copy)
     {
         var members = (await old.AskAsync<MemberList>(new MemberMessages.GetMembers(), at).ConfigureAwait(false)).Persons.Select(ObjectMember.Of)
             .Where(one => one.Person != pending.Person && !former.Contains(one.Person.ToString())).ToArray();
         if (members.Length == 0) return [];
         var cards = (await PrivateLog.ReadAsync(old).ConfigureAwait(false)).Cards.DistinctBy(card => (card.Person.KeyId, card.Device.KeyId)).ToArray();
-        // A member who was removed from the copy since stays out.
+        // A member who has since been removed from the copy is not added again.
         var decided = (await PrivateLog.ReadAsync(copy).ConfigureAwait(false)).Cards.Select(card => card.Person.KeyId).ToHashSet();
         foreach (var member in members.Where(one => !decided.Contains(one.Person) && letsIn(one, _fetch.Local(copy.Id))))
         {
@@ -102,13 +102,13 @@ internal sealed class ObjectMover(
         return [.. members.Select(one => one.Person).Except(inside).Except(decided)];
     }
 
-    // Nothing more is to be said where the old phrase reads. This device may lack the right to any of it: the outcome tells.
+    // Makes the old object read-only, because the old phrase can still decrypt it. This device may lack the right to do so, and refusals are ignored here.
     private static async Task CloseAsync(ObjectHandle old, ContentHash copy)
     {
         await OwnDevices.TryAsync(old, new MoveMessages.Move(copy)).ConfigureAwait(false);
         var closings = (await old.LinksAsync().ConfigureAwait(false)).Select(link => (Change)new Change.Closes(link.Link.ToString()));
         var members = await old.MembersAsync().ConfigureAwait(false);
-        // Only an owner takes rights from managers, and one refusal would refuse the whole entry.
+        // Use a separate entry for managers: only an owner can take their rights, and one refused change would refuse the whole entry.
         await DecideAsync([.. closings, .. Takings(MemberRight.Write)]).ConfigureAwait(false);
         await DecideAsync([.. Takings(MemberRight.Manage)]).ConfigureAwait(false);
 

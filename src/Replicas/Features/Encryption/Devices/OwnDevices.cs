@@ -6,20 +6,20 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Devices of a person: which there are, their names, and how this one becomes one of them.</summary>
-/// <param name="host">The node or tab.</param>
-/// <param name="home">The person's home there.</param>
+/// <summary>Management of a user's devices: listing them, naming them, and adding this device with a recovery phrase.</summary>
+/// <param name="host">The node or browser tab.</param>
+/// <param name="home">The user's home object on that host.</param>
 internal sealed class OwnDevices(IPersonHost host, PersonHome home)
 {
     private readonly OwnPerson _own = new(host.Journal, host.Identity);
 
-    /// <summary>Told how it goes with what is fetched.</summary>
+    /// <summary>Receives the progress of each fetch.</summary>
     public Action<HomeFetch.Arriving>? Fetching { get; init; }
 
-    /// <summary>Whether home was here, or somebody had it.</summary>
+    /// <summary>Whether the user's home object was found, either locally or at a peer.</summary>
     public bool HasFoundHome { get; private set; }
 
-    /// <summary>All of them, this one first; none before this device has a person.</summary>
+    /// <summary>Returns the user's devices, with this device first. The list is empty if this device has no user identity yet.</summary>
     public async Task<IReadOnlyList<OwnDevice>> ListAsync()
     {
         if (_own.Known is not var (card, _)) return [];
@@ -29,8 +29,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return [.. keys.Select(key => new OwnDevice(key, record.Names.Of(key), key == own, record.Devices.IsRemoved(key)))];
     }
 
-    /// <summary>Gives one of them a name, on all of them. Answers its member key.</summary>
-    /// <exception cref="HhsException">The key is none of theirs, or the name cannot be given.</exception>
+    /// <summary>Gives one of the user's devices a name, which syncs to all of them. Returns the device's member key.</summary>
+    /// <exception cref="HhsException">The key is not one of the user's devices, or the name is invalid or taken.</exception>
     public async Task<KeyId> NameAsync(KeyId device, string name)
     {
         _own.Ensure();
@@ -41,9 +41,9 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return found.Key;
     }
 
-    /// <summary>Has this device be the person's, and fetches all the private objects that home names.</summary>
-    /// <returns>Each object, and why this device is no member of it; null where it is one.</returns>
-    /// <exception cref="HhsException">The device is somebody else's, whose recovery phrase would be lost.</exception>
+    /// <summary>Makes this device one of the user's devices, and fetches all private objects that the user's home object lists.</summary>
+    /// <returns>Each object with the reason why this device is not a member of it, or with null if it is a member.</returns>
+    /// <exception cref="HhsException">The device belongs to another user, whose recovery phrase would be lost.</exception>
     public async IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> AddAsync(SecretKey words)
     {
         var earlier = await home.ReadAsync().ConfigureAwait(false);
@@ -62,7 +62,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         await home.CompleteAsync().ConfigureAwait(false);
     }
 
-    // Taking another phrase destroys the one that is stored here.
+    // Throws if objects would be lost, because switching to another phrase destroys the phrase that is stored on this device.
     private void RequireNoLoss(SecretKey words, HomeRecord record, IReadOnlyList<UnusedObjects.Unused> unused)
     {
         if (_own.Secret is not { PublicKey: var before }) return;
@@ -74,27 +74,31 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
             $"this device has private objects whose recovery phrase has not been written down, and they would be lost: {Advice.WriteDownPhrase}");
     }
 
-    /// <summary>Has this device be the person's, and lets it into home. Answers home; an empty one where nobody shows it.</summary>
-    /// <param name="words">The recovery phrase.</param>
-    /// <param name="patience">How long peers have to show its home.</param>
+    /// <summary>
+    /// Makes this device one of the user's devices, and adds it to the home object. Returns that object's contents, which are empty if it was not found.
+    /// </summary>
+    /// <param name="words">The key of the recovery phrase.</param>
+    /// <param name="patience">How long to wait for peers to deliver the home object.</param>
     public async Task<HomeRecord> BelongToAsync(SecretKey words, TimeSpan patience)
     {
         string? name = (await ListAsync().ConfigureAwait(false)) is [var own, ..] ? own.Name : null;
-        // In an object a key stays with its first person.
+        // In an object, a device key always stays with its first user. So a device that changes users needs a new key.
         bool isAnothers = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
         await home.TakePersonAsync(words, isAnothers, name).ConfigureAwait(false);
         if (await home.FindAsync(patience).ConfigureAwait(false) is { } found)
         {
             HasFoundHome = true;
             var devices = new HomeDevices(await PrivateLog.ReadAsync(found).ConfigureAwait(false));
-            // A key that was removed stays out: a thief may have a copy of it.
+            // A revoked key is never used again, because a thief may have a copy of it.
             if (devices.IsRemoved(_own.Known!.Value.Card.Device.KeyId)) await home.TakePersonAsync(words, withNewKey: true, name).ConfigureAwait(false);
             await ComeInAsync(found.Id, new(words)).ConfigureAwait(false);
         }
         return await home.ReadAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Lets this device into an object, by the person's own key. Answers why it is no member afterwards; null if it is one.</summary>
+    /// <summary>
+    /// Adds this device to an object, signed with the user's own key. Returns the reason why the device is still not a member, or null on success.
+    /// </summary>
     public async Task<Reject?> ComeInAsync(ContentHash id, MemberSecret person)
     {
         var handle = await host.FollowAsync(id).ConfigureAwait(false);
@@ -103,8 +107,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         Reject? refusal = null;
         if (!member.Devices.Contains(card.Device.KeyId))
             refusal = await TryAsync(handle, new MemberMessages.Decide(new Change.Brings(card)) { By = person }).ConfigureAwait(false);
-        // Only an owner's own key has the object's keys. Elsewhere the paper device may have them.
-        // A device that is in already can lack some, too: a lost device has made them, and its entries came late.
+        // The user's own key can decrypt the object's keys only if the user is an owner. Otherwise the phrase's virtual "paper" device may have them.
+        // An existing member device can also lack keys, if a lost device created them and its entries arrived late.
         var holder = member.Right == MemberRight.Own ? person : PaperOf(person);
         if (holder == person || member.Devices.Contains(holder.Signing.KeyId))
             await TryAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
@@ -112,10 +116,12 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return (await handle.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Intersect(keys).Any()) ? null : refusal ?? NoMember;
     }
 
-    /// <summary>The paper device of a recovery phrase: members give it keys as they do to any device, and the phrase alone opens them.</summary>
+    /// <summary>
+    /// Returns the virtual "paper" device of a recovery phrase. Members give it keys like any other device, so the phrase alone can decrypt their objects.
+    /// </summary>
     public static MemberSecret PaperOf(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
 
-    /// <summary>Writes a change of members. Answers why the object's rules refuse it; null if they do not.</summary>
+    /// <summary>Writes a membership change. Returns the rejection if the object's rules refuse the change, or null on success.</summary>
     public static async Task<Reject?> TryAsync(ObjectHandle obj, IObjectCommand change)
     {
         try
@@ -129,10 +135,10 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         }
     }
 
-    /// <summary>Whether a refusal is by an object's rules, so that another try would not help.</summary>
+    /// <summary>Returns whether a rejection comes from an object's rules, so that a retry would not help.</summary>
     public static bool IsFinal(Reject why) => why.Code is RejectCode.InvalidOperation or RejectCode.Unsupported || why == LocalObject.NotForUs;
 
-    /// <summary>Reads the words that an app was given.</summary>
+    /// <summary>Parses a recovery phrase, and returns its key.</summary>
     /// <exception cref="HhsException">A word is mistyped.</exception>
     public static SecretKey Read(string words)
     {
@@ -140,7 +146,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return PersonWords.TryRead(words, out var person, out var why) ? person : throw new HhsException(why);
     }
 
-    /// <summary>The objects in which it was done.</summary>
+    /// <summary>Enumerates the results, and returns the ids of the objects for which the operation succeeded.</summary>
     public static async Task<IReadOnlyList<ContentHash>> DoneAsync(
         IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, CancellationToken cancel = default)
     {
@@ -153,7 +159,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return done;
     }
 
-    /// <summary>Why an object is not fetched by itself.</summary>
+    /// <summary>Returns the rejection for an object that is not fetched automatically, because only a revoked device has listed it.</summary>
     public static Reject Doubtful(ContentHash id) =>
         new(RejectCode.Declined, $"only a removed device has named it. {Advice.JoinById} {id}");
 

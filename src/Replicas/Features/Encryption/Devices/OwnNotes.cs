@@ -8,21 +8,21 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Notes of this device about members and links: your names for people, the ends of your links, and removed devices.</summary>
+/// <summary>The user's own notes about members and invitations: names for people, expiry times of invitations, and revoked devices.</summary>
 /// <remarks>Source: docs/sharing.md#names.</remarks>
-/// <param name="host">Whatever runs the objects.</param>
-/// <param name="home">The person's home there.</param>
-/// <param name="clock">The time by which links end.</param>
+/// <param name="host">The host that runs the objects.</param>
+/// <param name="home">The user's home object on that host.</param>
+/// <param name="clock">The clock by which invitations expire.</param>
 internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider clock) : IOwnNotes
 {
     private readonly KnownRevocations _strikes = new(host.Journal);
     private readonly AccessInvitationTimes _times = new(host.Journal);
     private Read? _last;
 
-    /// <summary>Whether the store is read on the caller's thread: a page does its calls in their order.</summary>
+    /// <summary>Whether the store is read on the caller's thread. A web page needs this to run its calls in order.</summary>
     public bool IsInOrder { get; init; }
 
-    /// <summary>Those of the device that has an object.</summary>
+    /// <summary>Returns the notes of the device that hosts an object.</summary>
     public static OwnNotes Of(ObjectHandle obj) => (OwnNotes)obj.Host.Notes;
 
     /// <inheritdoc/>
@@ -34,8 +34,8 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     /// <inheritdoc/>
     public async Task<Func<KeyId, string?>> NamesAsync(ObjectHandle obj) => (await AllNamesAsync(obj).ConfigureAwait(false)).Of;
 
-    /// <summary>Gives a person a name, and answers it as home has it then.</summary>
-    /// <exception cref="HhsException">It cannot be a name, somebody else has it, or the key is this device's.</exception>
+    /// <summary>Gives a person a name, and returns the name as read back from the home object.</summary>
+    /// <exception cref="HhsException">The name is invalid, another key has it, or the key belongs to this device.</exception>
     public async Task<string> NameAsync(KeyId person, string name)
     {
         if (new MemberKeys(host.Journal, host.Identity).Has(person)) throw HhsException.Invalid($"{person} is this device, and no person");
@@ -44,7 +44,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
             ?? throw HhsException.Invalid("the name is written, and this device cannot read it in home");
     }
 
-    /// <summary>Home as it is here, with the names of an object's newest guests as if they were written already.</summary>
+    /// <summary>Returns the names in the local home object, plus the names of an object's new guests that are not stored yet.</summary>
     public async Task<HomeNames> AllNamesAsync(ObjectHandle obj)
     {
         HomeRecord record;
@@ -52,7 +52,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         {
             record = await ReadAsync().ConfigureAwait(false);
         }
-        catch (HhsException)   // members are listed and removed by their keys, whatever is wrong with home
+        catch (HhsException)   // Members must remain listable and removable by key, even if the home object cannot be read.
         {
             record = HomeRecord.Empty;
         }
@@ -74,11 +74,13 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         }
         catch (HhsException refused) when (name is null && refused.Why.Code is RejectCode.InvalidOperation or RejectCode.Declined)
         {
-            // Without a home this device alone closes it.
+            // Without a writable home object, only this device will close the invitation.
         }
     }
 
-    /// <summary>The notes about all links, of home and of this store. Of two ends the earlier one holds.</summary>
+    /// <summary>
+    /// Returns the notes about all invitations, from the home object and the local store. If they have different expiry times, the earlier time wins.
+    /// </summary>
     public async Task<IReadOnlyList<AccessInvitationNote>> LinksAsync()
     {
         var inHome = AccessInvitationNote.In(await ReadAsync().ConfigureAwait(false));
@@ -86,9 +88,9 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         return [.. inHome.Concat(here).GroupBy(note => (note.Id, note.Link)).Select(same => same.First() with { Ends = same.Min(note => note.Ends) })];
     }
 
-    /// <summary>A link is over: its only guest gets the name that it was for, and the note goes.</summary>
+    /// <summary>Deletes the note of an invitation that has ended. If exactly one guest joined, that guest gets the name from the note.</summary>
     /// <param name="note">The note.</param>
-    /// <param name="link">The link; null if it is not known here.</param>
+    /// <param name="link">The invitation, or null if this device does not know it.</param>
     public async Task EndAsync(AccessInvitationNote note, LinkList.Listed? link)
     {
         _times.Forget(note.Id, note.Link);
@@ -99,7 +101,8 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         await home.WriteAsync(fields).ConfigureAwait(false);
     }
 
-    // A guest has the name from the first moment on. It is written when the link is closed: until then somebody else may turn out to have come, too.
+    // Returns provisional names for guests. A name is displayed as soon as the guest joins, but stored only when the invitation is closed,
+    // because until then another guest may turn out to have used the invitation too.
     private static async Task<Dictionary<KeyId, string>> GuestsAsync(HomeRecord record, ObjectHandle obj)
     {
         AccessInvitationNote[] notes = [.. AccessInvitationNote.In(record).Where(note => note.Id == obj.Root && note.For is not null)];
@@ -114,7 +117,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         return guests;
     }
 
-    // Among several guests nobody is known to be the one that was meant.
+    // Returns the guest who gets the note's name. With several guests it returns null, because the intended guest is unknown.
     private static KeyId? GuestOf(AccessInvitationNote note, LinkList.Listed? link, HomeNames names)
     {
         if (note.For is null || link is not { Guests: [var only] }) return null;
@@ -122,7 +125,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         return names.Of(guest) is null && names.WhyTaken(note.For, guest) is null ? guest : null;
     }
 
-    // Every list of members asks, and reading takes home's whole log.
+    // Caches the result by version, because every member listing calls this method, and a read goes through the home object's whole log.
     private async Task<HomeRecord> ReadAsync()
     {
         if (home.Id is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;

@@ -4,17 +4,17 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Change of the recovery phrase that this device has begun: kept in its store until it is done, so that it goes on after a crash.</summary>
-/// <param name="Person">The new person.</param>
-/// <param name="From">The old person.</param>
-/// <param name="FromHome">The old home; null if there was none.</param>
-/// <param name="Moves">Whether objects are copied.</param>
+/// <summary>Unfinished change of the recovery phrase. It is stored on this device until it is done, so that it can resume after a crash.</summary>
+/// <param name="Person">The user key id of the new phrase.</param>
+/// <param name="From">The user key id of the old phrase.</param>
+/// <param name="FromHome">The old home object, or null if there was none.</param>
+/// <param name="Moves">Whether objects are moved to copies.</param>
 internal sealed record PendingPhrase(KeyId Person, KeyId From, ContentHash? FromHome, bool Moves)
 {
-    /// <summary>A copy that is being written, and so may be incomplete.</summary>
+    /// <summary>The copy that is being written, and so may be incomplete.</summary>
     public ContentHash? Copying { get; init; }
 
-    /// <summary>The one that a store keeps; null if there is none.</summary>
+    /// <summary>Reads the unfinished change from a store. Returns null if there is none.</summary>
     public static PendingPhrase? In(IJournal journal)
     {
         if (!journal.TryGetSetting(StoreKeys.NewPhrase, out var text) || !LiteralReader.TryRead(text.Span, out var literal, out _)) return null;
@@ -24,7 +24,7 @@ internal sealed record PendingPhrase(KeyId Person, KeyId From, ContentHash? From
         ContentHash? Hash(string field) => ContentHash.TryParse(((Literal.Map)literal).Text(field), out var hash) ? hash : null;
     }
 
-    /// <summary>Keeps it, durably.</summary>
+    /// <summary>Saves this change durably.</summary>
     public void Keep(IJournal journal)
     {
         var kept = Literal.Map.Of(("person", Person.ToString()), ("from", From.ToString()));
@@ -34,6 +34,6 @@ internal sealed record PendingPhrase(KeyId Person, KeyId From, ContentHash? From
         journal.PutSetting(StoreKeys.NewPhrase, JsonText.Write(kept));
     }
 
-    /// <summary>Forgets it: all is done.</summary>
+    /// <summary>Deletes the stored change once it is finished.</summary>
     public static void End(IJournal journal) => journal.PutSetting(StoreKeys.NewPhrase, null);
 }

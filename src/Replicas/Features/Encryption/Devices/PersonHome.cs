@@ -13,45 +13,47 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Home of the person to whom a device belongs: a private map of his private objects, to which his 24 words alone lead.</summary>
+/// <summary>
+/// The user's home object: a private record that lists the user's private objects. The recovery phrase alone is enough to find and decrypt it.
+/// </summary>
 /// <remarks>
-/// Each device writes a field for each object that it has, and no other's: so nothing is lost that two say apart. Which devices are his, home's own log says,
-/// and each of them brings that into the objects that it has. Source: docs/protocol/private.md#home.
+/// Each device writes its own field for each object that it has, so concurrent writes never overwrite each other. The home object's log records the user's
+/// devices, and each device copies that information into the objects that it has. Source: docs/protocol/private.md#home.
 /// </remarks>
-/// <param name="host">Whatever runs the objects.</param>
+/// <param name="host">The host that runs the objects.</param>
 internal sealed class PersonHome(IPersonHost host)
 {
     private readonly OwnPerson _own = new(host.Journal, host.Identity);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly HashSet<ContentHash> _objects = [];
-    private long _next;                            // number of the next object that was not looked at
-    private long _bytes = -1;                      // what home took when it was last read
+    private long _next;                            // Number of the next stored object to examine.
+    private long _bytes = -1;                      // Stored size of the home object when it was last read.
     private Literal.Map _said = Literal.Map.Empty;
     private bool _isBehind, _hasFetched;
-    private string? _name;                         // this device's name under its former key
+    private string? _name;                         // This device's name under its former key.
 
-    /// <summary>Its id; null where there is none.</summary>
+    /// <summary>The home object's id, or null if this device has no home object.</summary>
     public ContentHash? Id => _own.Home is [var create, ..] ? create.Hash : null;
 
-    /// <summary>Whether all objects that it names are fetched as soon as a peer has them, as <c>hhs serve</c> has it.</summary>
+    /// <summary>Whether every listed object is fetched as soon as a peer has it. <c>hhs serve</c> turns this on.</summary>
     public bool FetchesAll { get; set; }
 
-    /// <summary>The private objects on this device, without homes.</summary>
+    /// <summary>The private objects on this device, except home objects.</summary>
     public IReadOnlyList<ContentHash> Objects => [.. PrivateObjects.In(host.Journal).Except(PrivateObjects.HomesIn(host.Journal))];
 
-    /// <summary>Fetches what it names.</summary>
+    /// <summary>The fetcher for the objects that the home object lists.</summary>
     public HomeFetch Fetch => LazyInitializer.EnsureInitialized(ref field, () => new(host, this));
 
-    /// <summary>Has this device belong to the person with a recovery phrase, and so to that person's home.</summary>
-    /// <param name="words">The phrase.</param>
-    /// <param name="withNewKey">Whether the device gets another member key.</param>
-    /// <param name="name">The device's name so far; null if it has none.</param>
+    /// <summary>Switches this device to the user of a recovery phrase, and so to that user's home object.</summary>
+    /// <param name="words">The key of the recovery phrase.</param>
+    /// <param name="withNewKey">Whether the device gets a new member key.</param>
+    /// <param name="name">The device's current name, or null if it has none.</param>
     public async Task TakePersonAsync(SecretKey words, bool withNewKey, string? name)
     {
         await _turn.WaitAsync().ConfigureAwait(false);
         try
         {
-            // The old home stays here, for other devices that have not heard of the new one.
+            // The old home object stays stored, for other devices that do not know the new one yet.
             if (Id is { } old && !_own.Known!.Value.Card.Person.Equals(words.PublicKey) && host.Journal.Contains(old, old))
                 host.Journal.PutSetting(StoreKeys.FormerHome + old, ReadOnlyMemory<byte>.Empty);
             if (withNewKey) new MemberKeys(host.Journal, host.Identity).Add();
@@ -64,9 +66,10 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    /// <summary>Writes into it what is missing, and into the objects here which devices are the person's. Makes none where he has no private objects.</summary>
-    /// <param name="onlyNews">Whether to leave it at that where nothing has come since the last time.</param>
-    /// <exception cref="HhsException">It could not be written.</exception>
+    /// <summary>Adds the local objects to the home object, and copies the user's devices into those objects.</summary>
+    /// <remarks>If there are no private objects and <see cref="FetchesAll"/> is false, no home object is created.</remarks>
+    /// <param name="onlyNews">Whether to skip the work if no private object was added and the home object is unchanged since the last call.</param>
+    /// <exception cref="HhsException">The home object could not be written.</exception>
     public async Task CompleteAsync(bool onlyNews = false)
     {
         await _turn.WaitAsync().ConfigureAwait(false);
@@ -81,16 +84,17 @@ internal sealed class PersonHome(IPersonHost host)
             _hasFetched = FetchesAll;
             var home = await OpenAsync(beginning).ConfigureAwait(false);
             var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
-            // First what everybody sees there: a thief can keep back the key to the rest.
+            // Copy the unencrypted cards and revocations first, because a thief could withhold the key for the encrypted fields.
             await PassOnAsync(home.Id, record.Devices, [.. said.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)]).ConfigureAwait(false);
             if (FetchesAll) await Fetch.FollowAllAsync(record).ConfigureAwait(false);
             _isBehind |= FetchesAll && Fetch.IsWaitingForNote;
-            said = WhatIsHere();   // with the names that came
+            said = WhatIsHere();   // Read the local objects again, to include the names that were just assigned.
             var before = record.Fields.ToDictionary(field => field.Name, field => field.Value);
             var changed = said.Entries.ToArray().Where(field => !field.Value.Equals(before.GetValueOrDefault(field.Key)))
                 .Select(field => (field.Key, (Literal.Map?)field.Value));
             await WriteAsync(home, [.. changed, .. AboutThisDevice(record)]).ConfigureAwait(false);
-            (_said, _bytes) = (said, bytes);   // from before: what others wrote meanwhile is read the next time
+            // Store the size from before the write, so that concurrent changes by other devices are read next time.
+            (_said, _bytes) = (said, bytes);
         }
         finally
         {
@@ -98,8 +102,8 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    /// <summary>Home as it is here or peers have it; null where nobody shows it.</summary>
-    /// <param name="patience">How long peers have to show it; null for as long as any object.</param>
+    /// <summary>Returns the home object, after syncing it with peers if there are any. Returns null if it is not found.</summary>
+    /// <param name="patience">How long to wait for peers to deliver it, or null for the host's usual timeout.</param>
     public async Task<ObjectHandle?> FindAsync(TimeSpan? patience = null)
     {
         if (Id is not { } id) return null;
@@ -109,25 +113,27 @@ internal sealed class PersonHome(IPersonHost host)
         return !canAsk || await HasComeAsync(home, patience ?? host.Patience).ConfigureAwait(false) ? home : null;
     }
 
-    /// <summary>Home as it is on this device; empty where there is none. Nobody waits for peers.</summary>
+    /// <summary>Reads the local copy of the home object, without waiting for peers. The result is empty if there is no copy.</summary>
     public async Task<HomeRecord> ReadAsync()
     {
         if (Id is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;
         return await HomeRecord.ReadAsync(await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
-    /// <summary>Writes fields, and removes those without a value. Makes home if it is not here yet.</summary>
-    /// <exception cref="HhsException">This device has no home, or was removed from it.</exception>
+    /// <summary>Writes fields to the home object, and removes the fields whose value is null. Creates the home object if it is not stored yet.</summary>
+    /// <exception cref="HhsException">This device has no home object, or was revoked.</exception>
     public async Task WriteAsync(IReadOnlyList<(string Field, Literal.Map? Value)> fields)
     {
         _own.Ensure();
         await WriteAsync(await OpenAsync(_own.Home ?? throw new HhsException(NoHome)).ConfigureAwait(false), fields).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until an object is here with all that connected peers have announced of it; false where nobody shows it in time.</summary>
+    /// <summary>
+    /// Waits until an object has all entries that connected peers have announced, or its sync stalls. Returns false if the object does not arrive in time.
+    /// </summary>
     /// <param name="coming">The object.</param>
-    /// <param name="patience">How long it may take until there is something. From then on it may take as long again until there is more.</param>
-    /// <param name="tell">Told how many entries are here, again and again.</param>
+    /// <param name="patience">How long to wait for the first entry. After that, the host's timeout applies to each gap between entries.</param>
+    /// <param name="tell">Repeatedly receives the number of stored entries.</param>
     public async Task<bool> HasComeAsync(ObjectHandle coming, TimeSpan patience, Action<int>? tell = null)
     {
         using var limit = new CancellationTokenSource(patience > TimeSpan.Zero ? patience : TimeSpan.Zero);
@@ -148,7 +154,8 @@ internal sealed class PersonHome(IPersonHost host)
 
         async Task<bool> IsStalledAsync(SyncProgress progress)
         {
-            // From whom it came has it, though on a slow line it takes a while to say so.
+            // Stop if no peer syncs the object. But keep waiting if it has an inviter and a peer is connected, because the inviter may just
+            // be slow to respond.
             if (progress.Peers + progress.Unheard == 0 && still.Elapsed > PeersJoinWithin
                 && !(hasInviter && await host.IsConnectedAsync().ConfigureAwait(false))) return true;
             int now = (await coming.StatusAsync().ConfigureAwait(false)).Entries;
@@ -159,8 +166,8 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    /// <summary>An object was deleted from this device: home names it as long as another device has it.</summary>
-    /// <exception cref="HhsException">It could not be written.</exception>
+    /// <summary>Records that an object was deleted from this device. The home object keeps listing it while another device has it.</summary>
+    /// <exception cref="HhsException">The home object could not be written.</exception>
     public async Task LeaveAsync(ContentHash id)
     {
         await _turn.WaitAsync().ConfigureAwait(false);
@@ -202,18 +209,18 @@ internal sealed class PersonHome(IPersonHost host)
             yield return SameDevice.Make(host.Identity, new MemberKeys(host.Journal, host.Identity).Find(device)!.Signing);
     }
 
-    // Into each object, once for all that home says of devices.
+    // Copies the user's cards and revocations into each object, once for each change of the device list.
     private async Task PassOnAsync(ContentHash home, HomeDevices devices, IReadOnlyList<ContentHash> objects)
     {
         var own = new MemberKeys(host.Journal, host.Identity).Ids;
-        // Kept here and not in home: there a thief could say that all is done.
+        // The progress marker is stored locally, not in the home object, where a thief could mark the work as done.
         byte[] heard = Encoding.ASCII.GetBytes($"{home} {devices.Said}");
         _isBehind = false;
         if (devices.Said <= 1) return;
         foreach (var id in objects)
         {
             if (host.Journal.TryGetSetting(StoreKeys.Heard + id, out var kept) && kept.Span.SequenceEqual(heard)) continue;
-            if (!host.Journal.Contains(id, id)) continue;   // it was dropped meanwhile, and following would fetch it again
+            if (!host.Journal.Contains(id, id)) continue;   // The object was deleted in the meantime, and following it would fetch it again.
             bool? isSaid = await devices.BringIntoAsync(await host.FollowAsync(id).ConfigureAwait(false), own).ConfigureAwait(false);
             if (isSaid == true) host.Journal.PutSetting(StoreKeys.Heard + id, heard);
             _isBehind |= isSaid == false;
@@ -225,7 +232,7 @@ internal sealed class PersonHome(IPersonHost host)
         var id = beginning[0].Hash;
         if (!host.Journal.Contains(id, id)) await host.TakeAsync(id, beginning).ConfigureAwait(false);
         var home = await host.FollowAsync(id).ConfigureAwait(false);
-        // It can have come from a peer, which did not know of this device.
+        // The home object may have come from a peer that did not know this device yet.
         if (!(await home.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Contains(Device)))
             await host.TakeAsync(id, beginning).ConfigureAwait(false);
         return home;
@@ -244,12 +251,12 @@ internal sealed class PersonHome(IPersonHost host)
         return _objects.Count > before;
     }
 
-    // The fields of this device.
+    // Returns this device's fields for the home object: one for each local private object.
     private Literal.Map WhatIsHere()
     {
         var names = new LocalNames(host.Journal).All.GroupBy(name => name.Id).ToDictionary(of => of.Key, of => of.First().Name);
         _objects.RemoveWhere(id => host.Journal.BytesOf(id) == 0);
-        // What a relay hosts for others is none of its owner's business.
+        // Objects that this node only hosts as a relay do not belong to its user.
         var own = _objects.Except(PrivateObjects.HomesIn(host.Journal))
             .Where(id => names.ContainsKey(id) || !host.Journal.TryGetSetting(StoreKeys.Relay + id, out _));
         var device = Device;

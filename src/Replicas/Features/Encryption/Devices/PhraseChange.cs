@@ -6,29 +6,34 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Change to a new recovery phrase: it is let into all objects, and after a theft the objects move to copies that it owns.</summary>
+/// <summary>
+/// Change to a new recovery phrase. The new phrase is added to all objects. After a theft, the objects also move to copies that the new phrase owns.
+/// </summary>
 /// <remarks>
-/// An owner cannot be taken out of an object, so the old phrase opens the old objects for good. Two devices that move one at once make two copies.
-/// Each step looks at what is there first: so the whole can be repeated, after a crash and on another device. Source: docs/recovery.md.
+/// An owner cannot be removed from an object, so the old phrase can decrypt the old objects forever. If two devices move an object at the same time,
+/// they create two copies. Each step first checks the current state, so the change can be repeated after a crash or on another device.
+/// Source: docs/recovery.md.
 /// </remarks>
-/// <param name="host">The node or tab.</param>
-/// <param name="home">The person's home there.</param>
+/// <param name="host">The node or browser tab.</param>
+/// <param name="home">The user's home object on that host.</param>
 internal sealed class PhraseChange(IPersonHost host, PersonHome home)
 {
     private readonly OwnPerson _own = new(host.Journal, host.Identity);
     private readonly OwnDevices _devices = new(host, home);
     private readonly MemberKeys _keys = new(host.Journal, host.Identity);
 
-    /// <summary>Told how it goes with what is fetched.</summary>
+    /// <summary>Receives the progress of each fetch.</summary>
     public Action<HomeFetch.Arriving>? Fetching { get; init; }
 
-    /// <summary>Told of each object as soon as it is done.</summary>
+    /// <summary>Receives each object's outcome as soon as that object is done.</summary>
     public Action<NewWordsOutcome>? Done { get; init; }
 
-    /// <summary>Asked whether a member of an object that moves is let into its copy. The old phrase can have let in anybody.</summary>
+    /// <summary>
+    /// Decides whether a member of a moved object is added to its copy. The decision is needed because a thief with the old phrase may have added anybody.
+    /// </summary>
     public Func<ObjectMember, HomeObject, bool> LetsIn { get; init; } = (_, _) => false;
 
-    /// <summary>New phrases that other devices have announced in home, as it is here. The old phrase can announce one, too.</summary>
+    /// <summary>Returns the new phrases that devices have announced in the local home object. A thief with the old phrase can also announce one.</summary>
     public async Task<IReadOnlyList<Announced>> AnnouncedAsync()
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
@@ -40,10 +45,10 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return [.. found.DistinctBy(one => one.Person)];
     }
 
-    /// <summary>Has this device belong to a new phrase, and has that open all its objects.</summary>
-    /// <param name="words">The new phrase.</param>
-    /// <param name="move">Whether the person's objects go on as copies, which the old phrase does not open.</param>
-    /// <param name="cancel">Ends it between two objects.</param>
+    /// <summary>Switches this device to a new recovery phrase, and gives that phrase access to the user's objects.</summary>
+    /// <param name="words">The key of the new phrase.</param>
+    /// <param name="move">Whether to move the user's objects to copies that the old phrase cannot decrypt.</param>
+    /// <param name="cancel">Cancels the operation between two objects.</param>
     /// <exception cref="HhsException">The phrase is not new.</exception>
     public async Task<IReadOnlyList<NewWordsOutcome>> RunAsync(SecretKey words, bool move, CancellationToken cancel = default)
     {
@@ -60,7 +65,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         foreach (var one in old.Objects.Where(one => !one.IsTrusted && !fetch.IsHere(one.Id)))
             Tell(new(one.Id, one.Name) { Problem = $"It was not fetched: {OwnDevices.Doubtful(one.Id).Detail}. Then repeat this." });
         await fetch.NameAllAsync(record).ConfigureAwait(false);
-        // Not its moves: the old phrase can have written them.
+        // Use the old home object's names but not its moves, because a thief with the old phrase may have written those.
         await fetch.NameAllAsync(old with { Fields = [.. old.Fields.Where(field => field.Object is not null)] }).ConfigureAwait(false);
 
         var person = new MemberSecret(words);
@@ -101,7 +106,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var pending = PendingPhrase.In(host.Journal);
         if (pending?.Person != words.KeyId)
         {
-            // The present phrase goes on with a change that was made before, or on another device.
+            // The current phrase is accepted only to continue a change that was started earlier, or on another device.
             if (now == words.KeyId && !record.Of(Former).Any())
                 throw HhsException.Invalid("this is the recovery phrase that you have had so far, and no new one");
             pending = new(words.KeyId, now, now == words.KeyId ? null : home.Id, move) { Copying = pending?.Copying };
@@ -111,10 +116,10 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return pending;
     }
 
-    // Answers the new home.
+    // Switches to the new phrase's home object, copies the trusted fields into it, and returns its contents.
     private async Task<HomeRecord> ChangeHomeAsync(SecretKey words, PendingPhrase pending, HomeRecord old)
     {
-        // Another device can have made the phrase without saying so: after a thief has removed it, or as the second of two changes.
+        // Another device may have created the new phrase without announcing it: because a thief had revoked that device, or as the second of two changes.
         bool isAnnounced = old.Of(Phrase).Any(field => !_keys.Has(field.Device));
         var record = await _devices.BelongToAsync(words, isAnnounced ? host.Patience : UnannouncedWithin).ConfigureAwait(false);
         var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
@@ -127,7 +132,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return await home.ReadAsync().ConfigureAwait(false);
     }
 
-    // Somebody with the old phrase could have an object go on as one of their own. So only this device's word about moves counts.
+    // Returns whether a field is copied to the new home object. Only this device's own moves are copied,
+    // because a thief with the old phrase could redirect an object to a copy that the thief owns.
     private bool IsCarriedOver(HomeField field, HomeRecord old) => field.Kind switch
     {
         HomeNames.Person or Link or Former => old.IsTrusted(field) || _keys.Has(field.Device),
@@ -135,7 +141,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         _ => false,
     };
 
-    // Refused where the old phrase has removed this device: then the other devices are not told.
+    // Announces the new phrase in the old home object. If this device was revoked there, the write is refused, and the other devices are not notified.
     private async Task AnnounceAsync(PendingPhrase pending)
     {
         var said = Literal.Map.Of(("person", pending.Person.ToString()));
@@ -143,7 +149,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         await OwnDevices.TryAsync(await host.FollowAsync(pending.FromHome!.Value).ConfigureAwait(false), set).ConfigureAwait(false);
     }
 
-    // Only owners let somebody manage.
+    // Adds the new phrase to an object as a member. It becomes a manager only if this device is an owner's, because only owners can grant that right.
     private async Task LetInAsync(ObjectHandle obj, Card paper)
     {
         var members = await obj.MembersAsync().ConfigureAwait(false);
@@ -177,16 +183,17 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     private async Task<HomeRecord> ReadAsync(ContentHash? id) => id is { } old && host.Journal.Contains(old, old)
         ? await HomeRecord.ReadAsync(await host.FollowAsync(old).ConfigureAwait(false)).ConfigureAwait(false) : HomeRecord.Empty;
 
-    /// <summary>A new phrase that another device has made.</summary>
-    /// <param name="Person">The new person.</param>
-    /// <param name="Device">The device, as people see it.</param>
-    /// <param name="Moves">Whether objects were copied.</param>
+    /// <summary>New recovery phrase that a device has announced.</summary>
+    /// <param name="Person">The user key id of the new phrase.</param>
+    /// <param name="Device">The display name of the announcing device.</param>
+    /// <param name="Moves">Whether objects were moved to copies.</param>
     public sealed record Announced(KeyId Person, string Device, bool Moves);
 
-    /// <summary>Kind of the fields of home that name the persons of earlier phrases.</summary>
+    /// <summary>First word of the home object's fields that list the user key ids of earlier phrases.</summary>
     public const string Former = "former";
 
-    private static readonly TimeSpan UnannouncedWithin = TimeSpan.FromSeconds(3);   // mostly the phrase is new, and no peer has its home
+    // This timeout is short, because an unannounced phrase is usually new, and no peer has its home object.
+    private static readonly TimeSpan UnannouncedWithin = TimeSpan.FromSeconds(3);
 
     private const string Link = "link", Phrase = "phrase";
     private const string NotHere = "No connected peer has it. Repeat this when a device or relay that has it is connected.";

@@ -1,10 +1,10 @@
 namespace Hhs.Actors.Node;
 
-/// <summary>Keeper of a person's home, as long as a node or a tab runs.</summary>
-/// <remarks>It looks soon after something was made here, and now and then for what has come from others.</remarks>
-/// <param name="home">The home.</param>
-/// <param name="note">Told what went wrong; it is tried again.</param>
-/// <param name="wakeUp">Without it, it also looks when nothing has happened.</param>
+/// <summary>Background task that keeps the user's home object up to date while a node or browser tab runs.</summary>
+/// <remarks>It runs soon after a local change, and periodically to process changes from other devices.</remarks>
+/// <param name="home">The user's home object.</param>
+/// <param name="note">Receives errors. The failed work is retried.</param>
+/// <param name="wakeUp">Signals new work. If it is null, the task runs periodically even when nothing has happened.</param>
 internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, WakeUp? wakeUp = null)
 {
     private readonly SemaphoreSlim _due = new(0);
@@ -13,25 +13,25 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
 
     public PersonHome Home => home;
 
-    /// <summary>Begins.</summary>
-    /// <param name="stopped">Cancelled when what runs the objects has stopped by itself.</param>
+    /// <summary>Starts the background task.</summary>
+    /// <param name="stopped">Cancelled if the host of the objects stops by itself.</param>
     public void Begin(CancellationToken stopped = default) => _running = RunAsync(CancellationTokenSource.CreateLinkedTokenSource(_end.Token, stopped).Token);
 
-    /// <summary>Something was made that belongs there.</summary>
+    /// <summary>Requests an update, because a local change affects the home object.</summary>
     public void Look()
     {
         _due.Release();
         wakeUp?.Signal();
     }
 
-    /// <summary>Has all objects that home names come to this device, from now on.</summary>
+    /// <summary>Fetches all objects that the home object lists, now and in the future.</summary>
     public void FetchAll()
     {
         home.FetchesAll = true;
         Look();
     }
 
-    /// <summary>Ends, with what was made before in its place.</summary>
+    /// <summary>Stops the background task, and writes any requested update. It waits at most five seconds.</summary>
     public async Task EndAsync()
     {
         await _end.CancelAsync().ConfigureAwait(false);
@@ -51,13 +51,15 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
         {
             while (true)
             {
-                await Task.Delay(Soon, end).ConfigureAwait(false);   // what is made together is written together, with names
+                // Wait briefly, so that objects created together are written in one batch, with their names.
+                await Task.Delay(Soon, end).ConfigureAwait(false);
                 var next = wakeUp?.Next;
                 bool isDue = false;
                 while (await _due.WaitAsync(0, CancellationToken.None).ConfigureAwait(false)) isDue = true;
                 bool isDone = await TryAsync(() => home.CompleteAsync(onlyNews: !isDue)).ConfigureAwait(false);
                 if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
-                if (await _due.WaitAsync(Often, end).ConfigureAwait(false)) Look();   // who ends meanwhile is to know
+                // Restore the request, so that a shutdown during the next delay still sees it.
+                if (await _due.WaitAsync(Often, end).ConfigureAwait(false)) Look();
             }
         }
         catch (OperationCanceledException)
@@ -65,10 +67,10 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
         }
     }
 
-    /// <summary>Completes it at once.</summary>
+    /// <summary>Updates the home object now. Errors are reported to the callback, not thrown.</summary>
     public Task CompleteAsync() => TryAsync(() => home.CompleteAsync());
 
-    /// <summary>An object was deleted from this device.</summary>
+    /// <summary>Records in the home object that an object was deleted from this device.</summary>
     public Task LeaveAsync(ContentHash id) => TryAsync(() => home.LeaveAsync(id));
 
     private async Task<bool> TryAsync(Func<Task> work)
@@ -78,7 +80,7 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
             await work().ConfigureAwait(false);
             return true;
         }
-        catch (Exception failure)   // whatever it is, nothing that people have asked for fails with it
+        catch (Exception failure)   // Any failure is only reported, so that it does not fail an operation that the user requested.
         {
             note(failure);
             return false;

@@ -4,23 +4,23 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Plain part of a private object's log, which everybody sees: owners, cards, removed devices, and authors.</summary>
+/// <summary>Unencrypted part of a private object's log, which every peer can read: owners, device cards, revocations and authors.</summary>
 internal sealed class PrivateLog
 {
     private readonly Dictionary<ContentHash, KeyId> _authors = [];
     private readonly List<Card> _cards = [];
     private readonly List<DeviceRevocation> _strikes = [];
 
-    /// <summary>The owners.</summary>
+    /// <summary>The key ids of the object's owners.</summary>
     public IReadOnlyList<KeyId> Owners { get; private set; } = [];
 
-    /// <summary>All cards, also those of guests and of removed devices.</summary>
+    /// <summary>All device cards, including those of guests and of revoked devices.</summary>
     public IReadOnlyList<Card> Cards => _cards;
 
-    /// <summary>All removals of devices.</summary>
+    /// <summary>All device revocations.</summary>
     public IReadOnlyList<DeviceRevocation> Strikes => _strikes;
 
-    /// <summary>Reads the log of an object that is here.</summary>
+    /// <summary>Reads the log of a locally stored object.</summary>
     public static async Task<PrivateLog> ReadAsync(ObjectHandle obj)
     {
         var log = new PrivateLog();
@@ -28,7 +28,7 @@ internal sealed class PrivateLog
         return log;
     }
 
-    /// <summary>The key that has signed an entry.</summary>
+    /// <summary>Returns the key that signed an entry.</summary>
     public KeyId AuthorOf(ContentHash entry) => _authors.GetValueOrDefault(entry);
 
     private void Add(ContentHash entry, Literal.Map payload)

@@ -2,7 +2,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Members of your private objects: your names for them, and repairs after a removal or a theft. An object's handle adds and removes them.</summary>
+/// <summary>
+/// Operations on the members of your private objects: naming them, and repairing an object after a removal or theft.
+/// To add or remove members, use the object's handle.
+/// </summary>
 /// <remarks>Source: docs/sharing.md.</remarks>
 public sealed class PrivateMembers
 {
@@ -13,11 +16,11 @@ public sealed class PrivateMembers
     internal PrivateMembers(IPersonHost host, IObjectHost objects, Action throwIfStopped) =>
         (_host, _objects, _throwIfStopped) = (host, objects, throwIfStopped);
 
-    /// <summary>Gives a person a name, which all your devices see and nobody else: <see cref="ObjectMember.Name"/> has it in each private object.</summary>
-    /// <param name="person">Key id of the person, as <see cref="ObjectMember.Person"/> has it.</param>
-    /// <param name="name">1 to 47 characters. It takes the place of the name that the person had.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">That cannot be a name, or you have given it to somebody else.</exception>
+    /// <summary>Gives a person a name that only your devices see. It appears as <see cref="ObjectMember.Name"/> in every private object.</summary>
+    /// <param name="person">The person's key id, from <see cref="ObjectMember.Person"/>.</param>
+    /// <param name="name">The name, with 1 to 47 characters. It replaces the person's previous name.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The name is invalid, or you have given it to somebody else.</exception>
     public Task NameAsync(KeyId person, string name, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -30,33 +33,39 @@ public sealed class PrivateMembers
     public Task<MemberUndo> PreviewRestoreTextsAsync(ContentHash id, ContentHash removal, CancellationToken cancel = default) =>
         UndoingAsync(id, undoing => undoing.RestoreTextsAsync([removal], isMeant: false, cancel), cancel);
 
-    /// <summary>Brings back what a removed member wrote before hearing of the removal. The member stays out, and gets no key.</summary>
-    /// <remarks>It takes the texts that are here by now. For later ones repeat it with <see cref="MemberUndo.Entry"/> of the answer.</remarks>
+    /// <summary>Restores the changes that a removed member wrote before learning of the removal. The member stays removed, and gets no key.</summary>
+    /// <remarks>
+    /// It restores the changes that have arrived so far. For later changes, call it again with the result's <see cref="MemberUndo.Entry"/>.
+    /// </remarks>
     /// <param name="id">The private object.</param>
-    /// <param name="removal">The entry that <see cref="ObjectHandle.RemoveMemberAsync"/> or <see cref="ObjectHandle.CloseLinkAsync"/> has answered.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The entry is no removal, or you are no owner.</exception>
+    /// <param name="removal">The entry that <see cref="ObjectHandle.RemoveMemberAsync"/> or <see cref="ObjectHandle.CloseLinkAsync"/> returned.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The entry is not a removal, or you are not an owner.</exception>
     public Task<MemberUndo> RestoreTextsAsync(ContentHash id, ContentHash removal, CancellationToken cancel = default) =>
         UndoingAsync(id, undoing => undoing.RestoreTextsAsync([removal], isMeant: true, cancel), cancel);
 
-    /// <summary>What would come of <see cref="UndoAsync"/>: who would read and write then, and whose contents would count. Changes nothing.</summary>
+    /// <summary>
+    /// Returns the outcome that <see cref="UndoAsync"/> would have: the resulting members, and the changes that would count. Changes nothing.
+    /// </summary>
     /// <param name="id">The private object.</param>
-    /// <param name="who">Key id of a person, or of one device of his.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The object is open, or somebody else's.</exception>
+    /// <param name="who">The key id of a person, or of one of that person's devices.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is not private, or you are not an owner.</exception>
     public Task<MemberUndo> PreviewUndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
         UndoingAsync(id, undoing => undoing.UndoAsync(undoing.Of(who), isMeant: false, cancel: cancel), cancel);
 
-    /// <summary>Undoes what somebody has changed about the members of a private object, such as a thief: only its owners can.</summary>
-    /// <remarks>He stays a member himself: <see cref="ObjectHandle.RemoveMemberAsync"/> and <see cref="UserDevices.RemoveAsync"/> send him away.</remarks>
+    /// <summary>Undoes the membership changes that a person or device, such as a stolen one, has made in a private object. Only owners can do this.</summary>
+    /// <remarks>
+    /// The person or device stays a member. To remove it, call <see cref="ObjectHandle.RemoveMemberAsync"/> or <see cref="UserDevices.RemoveAsync"/>.
+    /// </remarks>
     /// <param name="id">The private object.</param>
-    /// <param name="who">Key id of a person, or of one device of his.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The object is open, or somebody else's.</exception>
+    /// <param name="who">The key id of a person, or of one of that person's devices.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is not private, or you are not an owner.</exception>
     public Task<MemberUndo> UndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
         UndoingAsync(id, undoing => undoing.UndoAsync(undoing.Of(who), isMeant: true, cancel: cancel), cancel);
 
-    // It reads the whole log from the store.
+    // Runs on the thread pool, because the operation reads the object's whole log from the store.
     private Task<MemberUndo> UndoingAsync(ContentHash id, Func<MemberChangeUndo, Task<MemberUndo>> undo, CancellationToken cancel)
     {
         _throwIfStopped();

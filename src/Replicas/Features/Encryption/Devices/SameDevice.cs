@@ -4,11 +4,13 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Proof in home that a member key and a node's key are on one device, so that a removal by either removes both.</summary>
-/// <remarks>Both keys sign it: otherwise a stolen device could take others along when it is removed. Source: docs/protocol/private.md#home.</remarks>
+/// <summary>Proof in the home object that a member key and a node key belong to one device, so that revoking either key revokes both.</summary>
+/// <remarks>
+/// Both keys sign the proof. Otherwise a stolen device could get other devices revoked along with it. Source: docs/protocol/private.md#home.
+/// </remarks>
 internal static class SameDevice
 {
-    /// <summary>The field that says so.</summary>
+    /// <summary>Creates the signed field that links the two keys.</summary>
     public static (string Field, Literal.Map Value) Make(SecretKey node, SecretKey member)
     {
         var said = Literal.Map.Of(("member", member.PublicKey.ToBase64()), ("node", node.PublicKey.ToBase64()));
@@ -16,7 +18,7 @@ internal static class SameDevice
         return ($"{Kind} {member.KeyId}", signed);
     }
 
-    /// <summary>All keys of the device that has a key, that one included.</summary>
+    /// <summary>Returns all keys of the device that has the given key, including that key.</summary>
     public static IReadOnlySet<KeyId> KeysOf(HomeRecord home, KeyId key)
     {
         var pairs = home.Of(Kind).Select(field => Read(field.Value)).OfType<(KeyId Node, KeyId Member)>().ToArray();
@@ -32,7 +34,7 @@ internal static class SameDevice
         return isSigned ? (node.KeyId, member.KeyId) : null;
     }
 
-    /// <summary>Kind of these fields.</summary>
+    /// <summary>First word of the names of these fields.</summary>
     public const string Kind = "key";
 
     private const string Protocol = "hhs-actors/same-device/v1";

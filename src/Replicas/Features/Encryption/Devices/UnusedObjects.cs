@@ -21,8 +21,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 {
     private readonly MemberKeys _keys = new(host.Journal, host.Identity);
 
-    /// <summary>The unused objects on this device.</summary>
-    /// <param name="record">The home of the present phrase, which tells what other devices hold.</param>
+    /// <summary>Returns the unused objects on this device.</summary>
+    /// <param name="record">The home object of the current phrase, which tells which objects other devices have.</param>
     public async Task<IReadOnlyList<Unused>> FindAsync(HomeRecord record)
     {
         var elsewhere = record.Fields.Where(field => !_keys.Has(field.Device)).Select(field => field.Object).OfType<ContentHash>();
@@ -38,11 +38,11 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         return found;
     }
 
-    /// <summary>Gives the name of an unused object to the one that has it on another device, or else to a new one that the phrase owns.</summary>
-    /// <param name="unused">The object.</param>
-    /// <param name="record">The home of the phrase that was typed.</param>
-    /// <param name="person">The user of that phrase.</param>
-    /// <param name="enterAsync">Makes this device a member of an object. Returns null if it has succeeded.</param>
+    /// <summary>Replaces an unused object with the object of the same name from another device, or else with a new object that the phrase owns.</summary>
+    /// <param name="unused">The unused object.</param>
+    /// <param name="record">The home object of the phrase that was typed.</param>
+    /// <param name="person">The user key id of that phrase.</param>
+    /// <param name="enterAsync">Makes this device a member of an object. Returns null on success.</param>
     public async Task ReplaceAsync(Unused unused, HomeRecord record, KeyId person, Func<ContentHash, Task<Reject?>> enterAsync)
     {
         bool isOwned = unused.Owner == person;
@@ -88,14 +88,15 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         // Two devices of one user would otherwise exchange their empty objects.
         if (isOwned && await CountContentsAsync(other, 1).ConfigureAwait(false) == 0) return false;
         string type = (await other.StatusAsync().ConfigureAwait(false)).TypeId;
-        return type == unused.Create.Text("type") || type == SealedType.Id;   // the type shows only with the key
+        return type == unused.Create.Text("type") || type == SealedType.Id;   // Without the object's key, its real type is not visible.
     }
 
     private async Task MoveAsync(Unused unused, ObjectHandle next)
     {
         var old = unused.Handle;
         await host.NameAsync(unused.Name, next.Id).ConfigureAwait(false);
-        // The note makes the object read-only, so no write can come between the count and the deletion. It is one content itself.
+        // The move notice makes the object read-only, so no write can happen between the count and the deletion.
+        // The notice itself counts as one content entry.
         bool isReadOnly = await OwnDevices.TryAsync(old, new MoveMessages.Move(next.Id)).ConfigureAwait(false) is null;
         if (isReadOnly && await CountContentsAsync(old, 2).ConfigureAwait(false) == 1)
         {
@@ -115,11 +116,11 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         }
         catch (HhsException refused) when (OwnDevices.IsFinal(refused.Why))
         {
-            // It is no collection, or the user may only read the other one. The writes stay in NAME-old.
+            // The object is not a collection, or the user may only read the replacement. The writes stay in NAME-old.
         }
     }
 
-    // Counts the encrypted operations after the first entry. That needs no key.
+    // Counts the encrypted operations after the first entry, up to a limit. Counting needs no key.
     private static ValueTask<int> CountContentsAsync(ObjectHandle handle, int limit) =>
         handle.LogAsync().Where(entry => entry.Hash != handle.Id && ((Literal.Map)entry.Payload).Has("content")).Take(limit).CountAsync();
 

@@ -13,76 +13,88 @@ public sealed class UserDevices
 
     internal UserDevices(IPersonHost host, PrivateIndexSync index, Action throwIfStopped) => (_host, _index, _throwIfStopped) = (host, index, throwIfStopped);
 
-    /// <summary>Card of this device, by which others let it into their private objects: <see cref="ObjectHandle.AddMemberAsync"/> takes it.</summary>
+    /// <summary>
+    /// Returns this device's card. Other people pass the card to <see cref="ObjectHandle.AddMemberAsync"/> to add the device to their private objects.
+    /// </summary>
     public Task<string> CardAsync(CancellationToken cancel = default) => OfPersonAsync(own => CardText.Write(own.Ensure().Card), cancel);
 
-    /// <summary>The 24 words of the person to whom this device belongs: they alone bring back his private objects. Null once they were deleted here.</summary>
-    /// <remarks>Show them to be written down, on paper, and then call <see cref="ForgetWordsAsync"/>: until then, whoever takes the device has them.</remarks>
+    /// <summary>
+    /// Returns your 24-word recovery phrase, which alone can recover your private objects. Returns null once the phrase was deleted from this device.
+    /// </summary>
+    /// <remarks>
+    /// Ask the user to write the phrase on paper, and then call <see cref="ForgetWordsAsync"/>. Until then, anybody who steals the device gets the phrase.
+    /// </remarks>
     public Task<string?> WordsAsync(CancellationToken cancel = default) => OfPersonAsync(PersonWords.OfNew, cancel);
 
-    /// <summary>Deletes the words here. Whoever has not written them down loses his private objects with his last device.</summary>
+    /// <summary>Deletes the recovery phrase from this device. If you have not written it down, losing your last device loses your private objects.</summary>
     public Task ForgetWordsAsync(CancellationToken cancel = default) => OfPersonAsync(own =>
     {
         own.Forget();
         return true;
     }, cancel);
 
-    /// <summary>Makes this device one of yours by your 24 words, and brings back your private objects from its peers. Answers their ids.</summary>
+    /// <summary>Adds this device to your devices with your recovery phrase, and recovers your private objects from its peers. Returns their ids.</summary>
     /// <remarks>
-    /// The objects get the names that they have on your other devices. Call it again for one that no peer has shown within the fetch timeout.
-    /// Your other devices let this one into objects that come later.
-    /// A named private object that was never written or shared gives its name to the one of your other devices. Open maps, lists and logs follow.
+    /// The objects get the names that they have on your other devices. If no peer delivered an object within the fetch timeout, call this method again.
+    /// Your other devices add this device to objects that are created later.
+    /// A named private object that was never written or shared is replaced by the object of that name from your other devices.
+    /// Maps, lists and logs that are open switch to the replacement.
     /// </remarks>
-    /// <param name="words">The words.</param>
-    /// <param name="cancel">Ends the wait between two objects.</param>
-    /// <exception cref="HhsException">A word is mistyped, or the device has somebody else's objects, whose words would be lost.</exception>
+    /// <param name="words">Your recovery phrase.</param>
+    /// <param name="cancel">Cancels the operation between two objects.</param>
+    /// <exception cref="HhsException">A word is mistyped, or the device has objects of another recovery phrase that would be lost.</exception>
     public Task<IReadOnlyList<ContentHash>> AddAsync(string words, CancellationToken cancel = default) =>
         OfHomeAsync(home => OwnDevices.DoneAsync(new OwnDevices(_host, home).AddAsync(OwnDevices.Read(words)), cancel), cancel);
 
-    /// <summary>Removes one of your devices, such as a lost one: it reads nothing that comes. Answers the ids of the objects that it is removed from.</summary>
+    /// <summary>
+    /// Revokes one of your devices, such as a lost one, so that it cannot read future changes. Returns the ids of the objects that it was removed from.
+    /// </summary>
     /// <remarks>
-    /// Your other devices hear of it, and remove it from the objects that they have. Its invitations are closed.
-    /// Its changes count only if this device has heard of them, so the call first waits until connected peers have said what is new.
+    /// Your other devices receive the revocation, and apply it to the objects that they have. The revoked device's invitations are closed.
+    /// Its changes count only if this device has already received them, so the call first syncs with the connected peers.
     /// </remarks>
     /// <param name="words">Your recovery phrase.</param>
-    /// <param name="device">The device's key id, as <see cref="ListAsync"/> answers it.</param>
-    /// <param name="cancel">Ends it before anything is removed.</param>
-    /// <exception cref="HhsException">A word is mistyped, the key is none of your devices, or the device still reads an object afterwards.</exception>
+    /// <param name="device">The device's key id, from <see cref="ListAsync"/>.</param>
+    /// <param name="cancel">Cancels the operation before anything is revoked.</param>
+    /// <exception cref="HhsException">A word is mistyped, the key is not one of your devices, or the device can still read an object afterwards.</exception>
     public Task<IReadOnlyList<ContentHash>> RemoveAsync(string words, KeyId device, CancellationToken cancel = default) =>
         OfHomeAsync(home => new DeviceRemoval(_host, home, OwnDevices.Read(words)).DoneAsync(device, cancel), cancel);
 
-    /// <summary>Your devices, as this one has heard of them: this one first, removed ones last.</summary>
+    /// <summary>Returns your devices, as far as this device knows them. This device comes first, and revoked devices come last.</summary>
     public Task<IReadOnlyList<OwnDevice>> ListAsync(CancellationToken cancel = default) => OfHomeAsync(async home =>
     {
         await _index.CompleteAsync().ConfigureAwait(false);
         return await new OwnDevices(_host, home).ListAsync().ConfigureAwait(false);
     }, cancel);
 
-    /// <summary>Gives one of your devices a name. Only your devices see it.</summary>
+    /// <summary>Gives one of your devices a name that only your devices see.</summary>
     /// <param name="device">The device's key id.</param>
-    /// <param name="name">1 to 47 characters.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The key is none of your devices, or another key has the name.</exception>
+    /// <param name="name">The name, with 1 to 47 characters.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The key is not one of your devices, or another key has the name.</exception>
     public Task NameAsync(KeyId device, string name, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
         return OfHomeAsync(home => new OwnDevices(_host, home).NameAsync(device, name), cancel);
     }
 
-    /// <summary>A new recovery phrase, to be written down. Nothing changes until <see cref="UseNewWordsAsync"/> is given it.</summary>
+    /// <summary>Generates a new recovery phrase for the user to write down. Nothing changes until you pass it to <see cref="UseNewWordsAsync"/>.</summary>
     public Task<string> NewWordsAsync(CancellationToken cancel = default) => OfPersonAsync(_ => PersonWords.New(), cancel);
 
-    /// <summary>Has a new recovery phrase open your private objects. Answers the state of each afterwards.</summary>
+    /// <summary>Gives a new recovery phrase access to your private objects. Returns the resulting state of each object.</summary>
     /// <remarks>
-    /// Call it with the same phrase on each of your devices, and again after a crash: it goes on where it stopped.
-    /// The phrase is not kept, so have it typed back first.
+    /// Call it with the same phrase on each of your devices. After a crash, call it again, and it resumes where it stopped.
+    /// The phrase is not stored, so ask the user to type it back first.
     /// </remarks>
-    /// <param name="words">The phrase that <see cref="NewWordsAsync"/> has answered.</param>
+    /// <param name="words">The phrase that <see cref="NewWordsAsync"/> returned.</param>
     /// <param name="move">
-    /// False if the old phrase is lost: it still opens everything. True if somebody has seen it: your objects go on as copies under the same names.
+    /// Pass false if you lost the old phrase, which then still decrypts everything.
+    /// Pass true if somebody has seen it: your objects move to copies with the same names.
     /// </param>
-    /// <param name="members">The people to let into the copies. The old phrase can have let in anybody, so others stay out until you call it again.</param>
-    /// <param name="cancel">Ends it between two objects.</param>
+    /// <param name="members">
+    /// The people to add to the copies. A thief may have added anybody, so other members are left out until you call it again with them.
+    /// </param>
+    /// <param name="cancel">Cancels the operation between two objects.</param>
     /// <exception cref="HhsException">A word is mistyped, or the phrase is not new.</exception>
     public Task<IReadOnlyList<NewWordsOutcome>> UseNewWordsAsync(
         string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) => OfHomeAsync(home =>
@@ -91,7 +103,7 @@ public sealed class UserDevices
         return change.RunAsync(OwnDevices.Read(words), move, cancel);
     }, cancel);
 
-    // A store can take its time to answer.
+    // Runs on the thread pool, because reading the store may block.
     private Task<T> OfPersonAsync<T>(Func<OwnPerson, T> ask, CancellationToken cancel)
     {
         _throwIfStopped();

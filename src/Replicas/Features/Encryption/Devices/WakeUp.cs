@@ -1,11 +1,11 @@
 namespace Hhs.Actors.Node;
 
-/// <summary>Tells background work that something has happened. Until then it sets no timer, so an idle app does not wake.</summary>
+/// <summary>Signal that wakes background work. The work waits for the signal instead of a timer, so an idle app uses no processor time.</summary>
 internal sealed class WakeUp
 {
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Done at the next signal. Take it before you look, so that you miss nothing.</summary>
+    /// <summary>Task that completes at the next signal. Get it before you check for work, so that no signal is missed.</summary>
     public Task Next => Volatile.Read(ref _next).Task;
 
     public void Signal() => Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();

@@ -4,19 +4,21 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Times at which links end, in the store of the device that has opened them. The log has no clock.</summary>
-/// <remarks>Home has them, too. These hold also where a stolen device has changed home.</remarks>
-/// <param name="journal">The store of the device.</param>
+/// <summary>
+/// Expiry times of access invitations, stored on the device that created them. An object's log has no clock, so it cannot expire them itself.
+/// </summary>
+/// <remarks>The user's home object also has these times, but the local values still apply if a stolen device changes that object.</remarks>
+/// <param name="journal">The device's store.</param>
 internal sealed class AccessInvitationTimes(IJournal journal)
 {
-    /// <summary>All that are kept.</summary>
+    /// <summary>All stored expiry times.</summary>
     public IEnumerable<(ContentHash Id, KeyId Link, DateTimeOffset End)> All => journal.Settings(StoreKeys.LinkEnd).Select(kept =>
     {
         string[] names = kept.Key[StoreKeys.LinkEnd.Length..].Split(' ');
         return (ContentHash.Parse(names[0]), KeyId.Parse(names[1]), TimeIn(kept.Value));
     });
 
-    /// <summary>Has a link of an object end at a time.</summary>
+    /// <summary>Stores the expiry time of an object's invitation.</summary>
     public void Keep(ContentHash id, KeyId link, DateTimeOffset end)
     {
         var seconds = new byte[sizeof(long)];
@@ -24,10 +26,10 @@ internal sealed class AccessInvitationTimes(IJournal journal)
         journal.PutSetting(KeyOf(id, link), seconds);
     }
 
-    /// <summary>When a link ends; null where this device has kept no end.</summary>
+    /// <summary>Returns the expiry time of an invitation, or null if this device has stored none.</summary>
     public DateTimeOffset? Of(ContentHash id, KeyId link) => journal.TryGetSetting(KeyOf(id, link), out var seconds) ? TimeIn(seconds) : null;
 
-    /// <summary>Forgets the end of a link.</summary>
+    /// <summary>Deletes the expiry time of an invitation.</summary>
     public void Forget(ContentHash id, KeyId link)
     {
         if (Of(id, link) is not null) journal.PutSetting(KeyOf(id, link), null);

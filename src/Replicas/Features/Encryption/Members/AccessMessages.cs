@@ -3,11 +3,13 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions of a device whose access to a private object has ended.</summary>
+/// <summary>Queries for a device that has lost its access to a private object.</summary>
 internal static class AccessMessages
 {
-    /// <summary>A question that is answered without the changes that are only here, as far as this device can read what members have.</summary>
-    /// <param name="Query">The question.</param>
+    /// <summary>
+    /// Query that is answered as the members see the object: without changes that exist only locally, and as far as this device can decrypt.
+    /// </summary>
+    /// <param name="Query">The query to answer.</param>
     public sealed record AsMembersSee(IObjectQuery Query) : IObjectQuery
     {
         /// <inheritdoc/>

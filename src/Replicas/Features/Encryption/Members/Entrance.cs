@@ -9,22 +9,23 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.LocalDevice;
 
-/// <summary>The way of a device into private objects by the links of access invitations, and the reason where it has failed.</summary>
-/// <remarks>A link is kept, also over restarts, until it is used.</remarks>
+/// <summary>Redeemer of access invitations. It makes this device a member of a private object, and remembers the reason if that fails.</summary>
+/// <remarks>An invitation's secret is stored until it is used, so joining continues after a restart.</remarks>
 internal sealed class Entrance(IDeviceHost host)
 {
-    private readonly Dictionary<ContentHash, (Task Done, CancellationTokenSource End)> _attempts = [];   // the latest for each object; its own lock
+    // The latest attempt to join each object. The dictionary is its own lock.
+    private readonly Dictionary<ContentHash, (Task Done, CancellationTokenSource End)> _attempts = [];
 
-    /// <summary>The objects that this device has yet to enter.</summary>
+    /// <summary>The objects for which an unused invitation is stored.</summary>
     public IReadOnlyList<ContentHash> Pending =>
         [.. host.Journal.Settings(StoreKeys.Link).Select(kept => ContentHash.Parse(kept.Key.AsSpan(StoreKeys.Link.Length)))];
 
-    /// <summary>Enters by a link that is not kept. Done when this device is a member.</summary>
-    /// <exception cref="HhsException">The link does not let this device in.</exception>
+    /// <summary>Joins an object with an invitation's secret, without storing the secret. The task completes when this device is a member.</summary>
+    /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public Task EnterAsync(ObjectHandle handle, SecretKey link, CancellationToken cancel) =>
         handle.ComeInAsync(link, new OwnPerson(host.Journal, host.Identity).Ensure().Card, cancel);
 
-    /// <summary>Keeps a link, in the place of an earlier one, and enters in the background. The log may come much later.</summary>
+    /// <summary>Stores an invitation's secret, replacing any earlier one, and joins in the background. The object's log may arrive much later.</summary>
     public void Begin(ObjectHandle handle, SecretKey link)
     {
         End(handle.Root);
@@ -35,7 +36,7 @@ internal sealed class Entrance(IDeviceHost host)
         Resume(handle);
     }
 
-    /// <summary>Enters in the background, if a link is kept and no attempt is under way.</summary>
+    /// <summary>Joins an object in the background, if an invitation is stored for it and no attempt is running.</summary>
     public void Resume(ObjectHandle handle)
     {
         if (!Pending.Contains(handle.Root)) return;
@@ -47,19 +48,21 @@ internal sealed class Entrance(IDeviceHost host)
         }
     }
 
-    /// <summary>Ends an attempt. One that went on waiting would fetch a deleted object again.</summary>
+    /// <summary>Cancels the attempt to join an object. An attempt that kept waiting would fetch a deleted object again.</summary>
     public void End(ContentHash id)
     {
         lock (_attempts) if (_attempts.Remove(id, out var attempt)) _ = attempt.End.CancelAsync();
     }
 
-    /// <summary>Waits until something of an object is here. Of a private one also until it can be read, or nothing lets this device in.</summary>
-    /// <exception cref="HhsException">The link of its invitation does not let this device in.</exception>
+    /// <summary>
+    /// Waits until an object has arrived. For a private object, it also waits until the object can be read, or nothing more can give this device access.
+    /// </summary>
+    /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public async Task WhenHereAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
         if (handle.TypeId == SealedType.Id) Resume(handle);
-        // The entry that lets this device in may be among those that a peer has yet to announce, so it takes two looks.
+        // Give up only after two idle polls, because a peer may not yet have announced the entry that adds this device.
         for (int idle = 0; handle.TypeId == SealedType.Id && idle < 2;)
         {
             await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false);
@@ -69,10 +72,12 @@ internal sealed class Entrance(IDeviceHost host)
         if (handle.TypeId == SealedType.Id && RefusalFor(handle.Root) is { } refusal) throw refusal;
     }
 
-    /// <summary>The refusal of a device that is no member, with the reason why its link has failed; null for all other refusals.</summary>
+    /// <summary>
+    /// Returns a more specific exception if access was refused because this device's invitation failed. Returns null for any other refusal.
+    /// </summary>
     public HhsException? Explain(HhsException refused, ContentHash id) => refused.Why == LocalObject.NotForUs ? RefusalFor(id) : null;
 
-    // Done when the device is in, or cannot come that way any more.
+    // Completes when this device is a member, or the stored invitation has been refused.
     private async Task AttemptAsync(ObjectHandle handle, CancellationToken replaced)
     {
         var id = handle.Root;
@@ -88,7 +93,7 @@ internal sealed class Entrance(IDeviceHost host)
         }
         await host.WithStoreAsync(() =>
         {
-            // Another invitation may have come meanwhile, also at another node of a cluster. That one has its own attempt.
+            // Another invitation may have been stored in the meantime, possibly by another cluster node. That invitation has its own attempt.
             if (!host.Journal.TryGetSetting(StoreKeys.Link + id, out var now) || !now.Span.SequenceEqual(kept.Span)) return;
             if (why is not null) host.Journal.PutSetting(StoreKeys.LinkRefused + id, Encoding.UTF8.GetBytes(why));
             host.Journal.PutSetting(StoreKeys.Link + id, null);
@@ -102,7 +107,7 @@ internal sealed class Entrance(IDeviceHost host)
         ? "the invitation is used up or revoked, so this device is no member: ask for a new one"
         : $"the invitation does not give this device access: {refusal}";
 
-    // The store has no passphrase, and the identity can have one.
+    // Encrypts or decrypts an invitation's secret with the device's identity, because the identity can have a passphrase, but the store has none.
     private byte[] Hidden(ReadOnlySpan<byte> seed, ContentHash id) => Derivation.Xor(seed, new MemberSecret(host.Identity).Derive("link", id.ToBytes()));
 
     private async Task<bool> IsUnderWayAsync(ObjectHandle handle, CancellationToken cancel)
@@ -110,7 +115,8 @@ internal sealed class Entrance(IDeviceHost host)
         if (AttemptFor(handle.Root) is { } attempt)
         {
             if (!attempt.IsCompleted) return true;
-            if (Pending.Contains(handle.Root)) await attempt.ConfigureAwait(false);   // it has failed, as on a store that is full
+            // The attempt has failed, for example on a full store. Awaiting it rethrows the error.
+            if (Pending.Contains(handle.Root)) await attempt.ConfigureAwait(false);
         }
         var progress = await handle.ProgressAsync(cancel).ConfigureAwait(false);
         return progress.Peers + progress.Unheard > 0 && !progress.IsSynced;

@@ -2,12 +2,12 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Warnings about guests of a private object that a manager has to add or remove. Each is given once, and only to a manager.</summary>
+/// <summary>Warnings about guests of a private object whom a manager must add or remove. Each warning is given once, and only to a manager.</summary>
 internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> carryOut)
 {
     private string _extra = "", _late = "";
 
-    /// <summary>Warns of what has changed since the last look.</summary>
+    /// <summary>Gives each warning whose list of guests has changed since the last check.</summary>
     public void Look()
     {
         var (obj, at) = (local.Members!.Sealed, local.Replica.Log.FrontierVersion);

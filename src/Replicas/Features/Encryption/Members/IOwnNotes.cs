@@ -3,19 +3,19 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Knowledge of this device about members and links that is not in an object's own log.</summary>
+/// <summary>This device's information about members and invitations that is not in an object's own log.</summary>
 internal interface IOwnNotes
 {
-    /// <summary>The removals of devices that any private object of this store has, home included.</summary>
+    /// <summary>Returns the device revocations from all private objects in the store, including the user's home object.</summary>
     Task<IReadOnlyList<DeviceRevocation>> StrikesAsync();
 
-    /// <summary>Your names for the people of an object; null for a person without one.</summary>
+    /// <summary>Returns a function that gives the user's name for a member of an object, or null if the member has no name.</summary>
     Task<Func<KeyId, string?>> NamesAsync(ObjectHandle obj);
 
-    /// <summary>Why a text cannot be a person's name; null if it can.</summary>
+    /// <summary>Returns the reason why a text is not a valid name for a person, or null if it is valid.</summary>
     string? WhyNoName(string name);
 
-    /// <summary>Keeps, for all your devices, whom a link is for and after what time it ends.</summary>
-    /// <exception cref="HhsException">The name could not be kept.</exception>
+    /// <summary>Stores an invitation's guest name and expiry time, for all of the user's devices.</summary>
+    /// <exception cref="HhsException">The name could not be stored.</exception>
     Task KeepAsync(ContentHash id, KeyId link, string? name, TimeSpan? expires);
 }

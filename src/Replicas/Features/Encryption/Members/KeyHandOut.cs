@@ -4,14 +4,17 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Hand-out of the keys that a private object's next write would hand out, for presence, which cannot wait for that write.</summary>
+/// <summary>
+/// Early distribution of the keys that a private object's next write would hand out. Presence needs the keys, and cannot wait for that write.
+/// </summary>
 /// <remarks>
-/// An invitation is closed soon after its guest has come, which calls for a new key. Without this, host and guest would vanish until one of them types.
-/// All who are shown notice it at once. So each waits at random, and longer if it has to do so again: mostly the others find it done.
+/// An invitation is closed soon after its guest joins, and that requires a new key.
+/// Without this class, host and guest would not see each other until one writes.
+/// All present members notice the missing key at once. So each waits a random time, with back-off, and usually finds that another has handed out the key.
 /// </remarks>
 internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
 {
-    private int _owed;   // calls that no attempt has covered yet
+    private int _owed;   // Number of requests that no attempt has covered yet.
     private int _withinMs = WithinMsMin;
     private long? _wroteAt;
 
@@ -35,7 +38,7 @@ internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
         }
         catch (Exception ended) when (ended is OperationCanceledException or ObjectDisposedException)
         {
-            // The speaker has gone, or its node.
+            // The presence session or its node has ended.
         }
     }
 
@@ -43,10 +46,10 @@ internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
     {
         try
         {
-            // A decision without changes writes the keys alone. Where there is nothing to write, it answers the object's id.
+            // A decision without changes writes only the keys. If there is nothing to write, the command returns the object's id.
             return await root.ApplyAsync(new MemberMessages.Decide(), cancel).ConfigureAwait(false) == root.Id;
         }
-        catch (HhsException)   // a full disk, for one: the next entry that comes asks again
+        catch (HhsException)   // The disk may be full, for example. The next incoming entry triggers another attempt.
         {
             return false;
         }

@@ -8,11 +8,13 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions about links that let people into a private object, and what its members' nodes write by themselves.</summary>
+/// <summary>Commands and queries for the access invitations of a private object, and for the upkeep that members' nodes do automatically.</summary>
 internal static class LinkMessages
 {
-    /// <summary>This device comes in by a link; nothing where it may as much already.</summary>
-    /// <param name="Link">The link's 32 secret bytes.</param>
+    /// <summary>
+    /// Command that joins this device to the object with an invitation. It writes nothing if the device already has the invitation's right.
+    /// </summary>
+    /// <param name="Link">The invitation's 32 secret bytes.</param>
     /// <param name="Card">The device's card.</param>
     public sealed record ComeIn(byte[] Link, Card Card) : IMemberCommand
     {
@@ -23,7 +25,7 @@ internal static class LinkMessages
             string device = Card.Device.KeyId.ToString();
             var judge = obj.JudgeFrom(at);
             var right = judge.Of(device, at);
-            // Of one that is closed the rules say so.
+            // Also find a closed invitation, so that the object's rules can report that it is closed.
             var opened = judge.Open(link.Id, at) ?? obj.Within(at, SealedTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
             why = opened is null && right == Right.None ? NotOpened : default;
             if (opened is null || right >= opened.Right) return why == default ? [] : null;
@@ -32,8 +34,8 @@ internal static class LinkMessages
         }
     }
 
-    /// <summary>A person reads nothing that comes, and the links that this person has opened or came by are closed.</summary>
-    /// <param name="Key">Key id of the person, or of one of the person's devices.</param>
+    /// <summary>Command that removes a member, who then cannot read future changes. It closes the invitations that the member created or joined by.</summary>
+    /// <param name="Key">The key id of the member, or of one of the member's devices.</param>
     public sealed record SendAway(string Key) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -52,8 +54,8 @@ internal static class LinkMessages
             : $"nobody is removed: {Key} is a device of the owner {owner}. {Advice.OwnerRemovesDevice}";
     }
 
-    /// <summary>A link lets nobody in any more.</summary>
-    /// <param name="Key">Its key id.</param>
+    /// <summary>Command that closes an invitation, so that nobody else can join with it.</summary>
+    /// <param name="Key">The invitation's key id.</param>
     public sealed record Close(string Key) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -66,7 +68,7 @@ internal static class LinkMessages
         }
     }
 
-    /// <summary>What a member's node writes by itself, see <see cref="Upkeep"/>; mostly nothing.</summary>
+    /// <summary>Command that writes the automatic upkeep entries of a member's node. It usually writes nothing. See <see cref="Upkeep"/>.</summary>
     public sealed record Tend : IMemberCommand
     {
         /// <inheritdoc/>
@@ -76,10 +78,10 @@ internal static class LinkMessages
             return members.Tend(on);
         }
 
-        /// <summary>Whether there is something to write now. Nothing is written.</summary>
+        /// <summary>Returns whether there are upkeep entries to write, without writing them.</summary>
         public static bool IsOwed(LocalObject local) => local.IsTended && local.Members!.Tend(() => local.Replica.Log.FrontierVersion).Any();
 
-        /// <summary>A while after which to do it once something has come: of its own on each node, so that not all write the same.</summary>
+        /// <summary>Returns a random delay for the upkeep after new entries arrive, so that the nodes do not all write the same entries at once.</summary>
         public static TimeSpan After(IRandomSource random)
         {
             Span<byte> part = stackalloc byte[2];
@@ -90,7 +92,7 @@ internal static class LinkMessages
         private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
     }
 
-    /// <summary>All links that were ever opened; answers <see cref="LinkList"/>.</summary>
+    /// <summary>Query for all invitations that were ever created. The response is <see cref="LinkList"/>.</summary>
     public sealed record GetLinks : IObjectQuery
     {
         /// <inheritdoc/>
@@ -105,27 +107,27 @@ internal static class LinkMessages
         }
     }
 
-    /// <summary>Refusal of who comes by a link that nobody has opened in what is here: more may come.</summary>
+    /// <summary>Rejection for an invitation that is not in the local log. Its entry may still arrive.</summary>
     public static readonly Reject NotOpened = new(RejectCode.InvalidOperation,
         "the link by which this device is to come in has not arrived yet: whoever has shared it has to sync the object with a peer");
 
     private static string MakerOf(SealedObject obj, Roster.Link link, DagVersion at) => obj.CardOf(link.Maker, at)?.Person.KeyId.ToString() ?? link.Maker;
 }
 
-/// <summary>Links of a private object.</summary>
-/// <param name="Links">Each by its key id, in their order.</param>
+/// <summary>Access invitations of a private object.</summary>
+/// <param name="Links">The invitations, sorted by key id.</param>
 internal sealed record LinkList(LinkList.Listed[] Links)
 {
-    /// <summary>A link; null if its opening is not here.</summary>
+    /// <summary>Returns an invitation, or null if the entry that created it has not arrived.</summary>
     public Listed? Find(KeyId link) => Array.Find(Links, one => one.Link == link.ToString());
 
-    /// <summary>A link that was opened.</summary>
-    /// <param name="Link">Its key id.</param>
-    /// <param name="Right">What it gives.</param>
-    /// <param name="Uses">How many it is for.</param>
-    /// <param name="Used">How many have come.</param>
-    /// <param name="By">Who has opened it.</param>
-    /// <param name="IsOpen">False once it is closed. One that is used up is open until a manager's device hears of that.</param>
-    /// <param name="Guests">The people whom it has let in.</param>
+    /// <summary>Access invitation, open or closed.</summary>
+    /// <param name="Link">The invitation's key id.</param>
+    /// <param name="Right">The right that it grants.</param>
+    /// <param name="Uses">The number of people that it is for.</param>
+    /// <param name="Used">The number of times that it was used.</param>
+    /// <param name="By">The key id of the member who created it.</param>
+    /// <param name="IsOpen">False once it is closed. A used-up invitation stays open until a manager's device learns that it is used up.</param>
+    /// <param name="Guests">The people who joined with it.</param>
     public sealed record Listed(string Link, Right Right, int Uses, int Used, string By, bool IsOpen, string[] Guests);
 }

@@ -7,22 +7,24 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Undoing of changes to the members of a private object: those of a thief or a bad manager, or a removal as far as it keeps texts out.</summary>
-/// <remarks>It is tried on a copy, so that the owner sees first what comes of it. The outcome of the real thing is read from the store afterwards.</remarks>
+/// <summary>
+/// Undo of membership changes in a private object. It reverts the changes of a thief or rogue manager, or restores content that a removal excluded.
+/// </summary>
+/// <remarks>The undo is first tried on an in-memory copy, so that the owner can preview it. The real outcome is read back from the store.</remarks>
 /// <param name="journal">The store.</param>
-/// <param name="device">Key of the device.</param>
+/// <param name="device">The device's key.</param>
 /// <param name="handle">The object.</param>
 internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, ObjectHandle handle)
 {
-    /// <summary>Has the store take all that was written: for a host that answers before.</summary>
+    /// <summary>Flushes all writes to the store. A host that acknowledges writes before storing them must set it.</summary>
     public Func<Task> StoreAsync { get; init; } = () => Task.CompletedTask;
 
-    /// <summary>Entries that can be undone, the latest first.</summary>
-    /// <exception cref="HhsException">The object is open.</exception>
+    /// <summary>Returns the entries that can be undone, newest first.</summary>
+    /// <exception cref="HhsException">The object is not private.</exception>
     public IReadOnlyList<Undoable> All() => AllIn(SealedIn(Copy()));
 
-    /// <summary>Those of a person, or of one device, that another device can undo.</summary>
-    /// <exception cref="HhsException">The key is neither.</exception>
+    /// <summary>Returns the entries of a person or device that can be undone without the recovery phrase.</summary>
+    /// <exception cref="HhsException">The key is not a known person or device.</exception>
     public IReadOnlyList<ContentHash> Of(KeyId who)
     {
         var (obj, key) = (SealedIn(Copy()), who.ToString());
@@ -32,7 +34,10 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         return [.. AllIn(obj).Where(one => !one.TakesWords && (one.Person == key || one.Author == key)).Select(one => one.Entry)];
     }
 
-    /// <summary>The entry that has made a change. A command answers its last entry, which mostly hands out keys after that one.</summary>
+    /// <summary>
+    /// Maps each entry that a command returned to the entry that holds its membership change.
+    /// A command returns its last entry, which often only hands out keys.
+    /// </summary>
     public IReadOnlyList<ContentHash> DecisionsOf(IEnumerable<ContentHash> entries)
     {
         var obj = SealedIn(Copy());
@@ -48,17 +53,17 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         }
     }
 
-    /// <summary>Undoes entries, or only tells what would come of it.</summary>
+    /// <summary>Undoes the membership changes of some entries, or previews the outcome.</summary>
     /// <param name="entries">The entries.</param>
-    /// <param name="isMeant">False for the preview.</param>
-    /// <param name="by">Who says so, if it is not this device.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The object is open, or only its owners may.</exception>
+    /// <param name="isMeant">True to write the undo, or false for a preview.</param>
+    /// <param name="by">The key that signs the undo, or null for this device's key.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is not private, or the signer is not an owner.</exception>
     public async Task<MemberUndo> UndoAsync(IReadOnlyList<ContentHash> entries, bool isMeant, MemberSecret? by = null, CancellationToken cancel = default)
     {
         List<IObjectCommand> commands = [.. entries.Distinct().Chunk(SealedEntry.ChangesMax).Select(Undoes)];
         var (before, after) = Try(commands);
-        // People who come back get keys at once: their devices that were removed meanwhile must not.
+        // Restored members get keys at once. So first add the revocations of their devices that happened in the meantime.
         var back = after.Members.Select(one => one.Person).Except(before.Members.Where(one => !one.IsShutOut).Select(one => one.Person)).ToHashSet();
         var known = back.Count == 0 ? [] : await handle.Host.Notes.StrikesAsync().ConfigureAwait(false);
         if (known.Where(strike => back.Contains(strike.Person.KeyId.ToString())).ToArray() is [_, ..] strikes)
@@ -72,11 +77,11 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         IObjectCommand Undoes(ContentHash[] some) => new MemberMessages.Decide([.. some.Select(entry => new Change.Undoes(entry))]) { By = by };
     }
 
-    /// <summary>Brings back the texts that removals keep out, or only tells what would come of it. Without such texts nothing is undone.</summary>
+    /// <summary>Restores the content that removals have excluded, or previews the outcome. If there is no such content, nothing is written.</summary>
     /// <param name="removals">The entries of the removals.</param>
-    /// <param name="isMeant">False for the preview.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">An entry is no removal, or this device is no owner's.</exception>
+    /// <param name="isMeant">True to restore the content, or false for a preview.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">An entry is not a removal, or this device does not belong to an owner.</exception>
     public async Task<MemberUndo> RestoreTextsAsync(IReadOnlyList<ContentHash> removals, bool isMeant, CancellationToken cancel = default)
     {
         removals = [.. DecisionsOf(removals).Distinct()];
@@ -146,7 +151,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         return obj.CardOf(author, obj.Scope.Log.VersionOf(entry)) is { } card ? card.Person.KeyId.ToString() : author;
     }
 
-    // What is written there is stored nowhere.
+    // Loads an in-memory copy of the object. Writes to the copy are never stored.
     private LocalObject Copy()
     {
         var payloads = new PayloadStore(handle.Root, journal, CacheBytes);
@@ -157,27 +162,30 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     private static SealedObject SealedIn(LocalObject copy) =>
         copy.Replica.Object as SealedObject ?? throw HhsException.Invalid("the object is not here, or is not private: only private ones have members");
 
-    // Cards always count, and so does a strike, but for what was written beside one that the words have brought. Source: docs/protocol/private.md#rights.
+    // Device cards cannot be undone. A revocation can be undone only if the recovery phrase wrote its entry, and that only restores concurrent writes:
+    // the device stays revoked. Source: docs/protocol/private.md#rights.
     private static bool CanUndo(Change change, string author) => change is Change.Gives or Change.Takes or Change.Opens or Change.Closes
         || (change is Change.Strikes(var strike) && strike.Person.KeyId.ToString() == author);
 
     private const int CacheBytes = 16 << 20;
 
-    /// <summary>Entry that can be undone.</summary>
-    /// <param name="Entry">The entry.</param>
-    /// <param name="Author">Key id of the device that wrote it.</param>
-    /// <param name="Person">Key id of the person whose device it is.</param>
-    /// <param name="Changes">What it has changed.</param>
+    /// <summary>Entry whose membership changes can be undone.</summary>
+    /// <param name="Entry">The entry's hash.</param>
+    /// <param name="Author">The key id of the device that wrote the entry.</param>
+    /// <param name="Person">The key id of that device's user.</param>
+    /// <param name="Changes">The entry's changes that can be undone.</param>
     internal sealed record Undoable(ContentHash Entry, string Author, string Person, IReadOnlyList<Change> Changes)
     {
-        /// <summary>Whether an owner's words have to undo it, and can do so again for what has come since: the removal of a device.</summary>
+        /// <summary>
+        /// Whether the entry revokes a device. Undoing it needs an owner's recovery phrase, and can be repeated for changes that arrive later.
+        /// </summary>
         public bool TakesWords => Changes.Any(change => change is Change.Strikes);
     }
 
-    // Members, open links, and contents at one moment. A void content is there with the person who wrote it.
+    // Snapshot of the members, the open invitations, the content entries that count, and the ignored content entries with their authors.
     private sealed record Standing(MemberList.Listed[] Members, string[] Links, HashSet<ContentHash> Counting, Dictionary<ContentHash, string> Void)
     {
-        public ContentHash? Entry { get; init; }   // the undoing, once it is written
+        public ContentHash? Entry { get; init; }   // The undo entry, once it is written.
 
         public static Standing Of(SealedObject obj)
         {

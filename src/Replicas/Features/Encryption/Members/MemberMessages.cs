@@ -8,31 +8,32 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Command about the members of a private object: what it writes follows from who may do what by then.</summary>
+/// <summary>Command that changes the members of a private object. The entries that it writes depend on the members' rights at that time.</summary>
 internal interface IMemberCommand : IObjectCommand
 {
-    /// <summary>The entries that it writes, each before the next is made: none where all is so already. Null, and the reason, where it cannot be.</summary>
-    /// <param name="members">Who writes.</param>
-    /// <param name="on">The version that the next entry stands on.</param>
-    /// <param name="why">The reason.</param>
+    /// <summary>Returns the payloads to write. Each must be written before the next is enumerated.</summary>
+    /// <param name="members">The writing member's view of the object.</param>
+    /// <param name="on">Returns the version that the next entry is based on.</param>
+    /// <param name="why">The reason if the command is refused.</param>
+    /// <returns>The payloads, an empty sequence if nothing needs to change, or null if the command is refused.</returns>
     IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why);
 
     Literal? IObjectCommand.Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
         ObjectTypes.Refuse(MemberMessages.Open, out why);
 }
 
-/// <summary>Commands and questions about who may do what in a private object.</summary>
+/// <summary>Commands and queries for the members of a private object and their rights.</summary>
 internal static class MemberMessages
 {
-    /// <summary>Changes that somebody has decided on.</summary>
-    /// <param name="All">The changes, as payloads have them.</param>
+    /// <summary>Command that writes the given membership changes.</summary>
+    /// <param name="All">The changes, in their payload form.</param>
     public sealed record Decide(Literal.Array All) : IMemberCommand
     {
         public Decide(params ReadOnlySpan<Change> changes) : this(new Literal.Array([.. changes.ToArray().Select(change => (Literal)change.ToLiteral())]))
         {
         }
 
-        /// <summary>Who says so, if it is not this device: a person's own key. It leaves no process.</summary>
+        /// <summary>The key that signs the changes, such as a user's own key, or null for this device's key. It is never sent to another process.</summary>
         public MemberSecret? By { get; init; }
 
         /// <inheritdoc/>
@@ -44,9 +45,9 @@ internal static class MemberMessages
         }
     }
 
-    /// <summary>Somebody is let in, with a device. Who may more already keeps that.</summary>
-    /// <param name="Card">Whose device it is.</param>
-    /// <param name="Right">The least that the person may do.</param>
+    /// <summary>Command that adds a member with one device. A member who already has a higher right keeps it.</summary>
+    /// <param name="Card">The card of the member's device.</param>
+    /// <param name="Right">The minimum right that the member gets.</param>
     public sealed record LetIn(Card Card, Right Right) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -59,9 +60,9 @@ internal static class MemberMessages
         }
     }
 
-    /// <summary>A guest or a former member is let in by the cards that the log has.</summary>
-    /// <param name="Key">Key id of the person, or of one of the person's devices.</param>
-    /// <param name="Right">The least that the person may do. With none it is the right of the guest's link, and else to write.</param>
+    /// <summary>Command that adds a guest or former member, using the device cards that are already in the log.</summary>
+    /// <param name="Key">The key id of the person, or of one of the person's devices.</param>
+    /// <param name="Right">The minimum right that the person gets. With none, a guest gets the right of the invitation, and other people may write.</param>
     public sealed record LetInKnown(string Key, Right Right) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -72,7 +73,7 @@ internal static class MemberMessages
             if (roster.PersonOf(Key) is not { } person) return Refuse($"nobody is added: {roster.Describe(Key)}. Ask for a card", out why);
             Change.Joins[] joins = [.. roster.JoinsOf(Key).Where(join => join.Card.Person.KeyId.ToString() == person)];
             var right = Right > Right.None ? Right : joins.Select(join => join.Right).DefaultIfEmpty(Right.Write).Max();
-            // A member's further device that came too late may be a stolen one: it has to be named by its own key.
+            // An existing member's extra device that joined too late may be stolen. So that device is added only if the caller passes its own key.
             var judge = obj.JudgeFrom(at);
             bool isMeant = person != Key || !roster.IsAdded(person);
             var cards = joins.Select(join => join.Card).Where(card => isMeant || judge.DeviceOf(card.Device.KeyId.ToString(), at) is not null);
@@ -80,9 +81,9 @@ internal static class MemberMessages
         }
     }
 
-    /// <summary>Removals of devices that are known from other objects are said here, too. It writes those that are missing.</summary>
-    /// <param name="Strikes">The removals, as payloads have them.</param>
-    /// <param name="Device">A device whose removal matters although its card is not here; empty for none.</param>
+    /// <summary>Command that copies device revocations from other objects into this one. It writes only the missing revocations.</summary>
+    /// <param name="Strikes">The revocations, in their payload form.</param>
+    /// <param name="Device">A device whose revocation is copied even though its card is not in this object, or an empty string.</param>
     public sealed record BringAlong(Literal.Array Strikes, string Device) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -99,12 +100,14 @@ internal static class MemberMessages
                 && obj.Within(at, SealedTags.Struck, SealedTags.StruckBy(strike.Device, strike.Person.KeyId.ToString())).Count == 0;
         }
 
-        /// <summary>The command for some removals.</summary>
+        /// <summary>Creates the command for the given revocations.</summary>
         public static BringAlong Of(IEnumerable<DeviceRevocation> strikes, string device = "") =>
             new(new([.. strikes.Select(strike => (Literal)strike.Map)]), device);
     }
 
-    /// <summary>The texts that removals have kept out count again, and everybody keeps the present right: see <see cref="LateTexts"/>.</summary>
+    /// <summary>
+    /// Command that restores the content that removals have excluded, without changing any member's current right. See <see cref="LateTexts"/>.
+    /// </summary>
     /// <param name="Removals">The entries of the removals.</param>
     public sealed record RestoreTexts(IReadOnlyList<ContentHash> Removals) : IMemberCommand
     {
@@ -119,17 +122,19 @@ internal static class MemberMessages
         }
     }
 
-    /// <summary>Who may do what; answers <see cref="MemberList"/>.</summary>
+    /// <summary>Query for the members and their rights. The response is <see cref="MemberList"/>.</summary>
     public sealed record GetMembers : IObjectQuery
     {
-        /// <summary>Key id of the one person to be listed; null for all.</summary>
+        /// <summary>The key id of the only person to list, or null to list all.</summary>
         public string? Only { get; init; }
 
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => target is SealedObject obj ? MemberList.Of(obj, at, Only) : Open;
     }
 
-    /// <summary>Payloads of entries as readers have them; answers a list of <see cref="Literal"/>, null for what they do not see.</summary>
+    /// <summary>
+    /// Query for the decrypted payloads of entries. The response is a list of <see cref="Literal"/>, with null for each entry that readers do not see.
+    /// </summary>
     /// <param name="Entries">The entries.</param>
     public sealed record GetOperations(IReadOnlyList<ContentHash> Entries) : IObjectQuery
     {
@@ -138,11 +143,11 @@ internal static class MemberMessages
             [.. Entries.Select(hash => target.Scope.Log.TryIndex(hash, out int entry) && target.Scope.PayloadOf(entry) is { Count: > 0 } said ? said : null)];
     }
 
-    /// <summary>Refusal of who asks an open object for its members.</summary>
+    /// <summary>Rejection of a member command or query on an object that is not private.</summary>
     public static readonly Reject Open = new(RejectCode.InvalidOperation,
         $"the object is open, so it has no members: anybody with its id can read it. {Advice.CreatePrivate}");
 
-    /// <summary>The answer of a command that writes nothing, with its reason.</summary>
+    /// <summary>Sets the reason for refusing a command, and returns null.</summary>
     public static IEnumerable<Literal.Map>? Refuse(string detail, out Reject why)
     {
         why = new(RejectCode.InvalidOperation, detail);
@@ -155,32 +160,32 @@ internal static class MemberMessages
         var (obj, at) = (members.Sealed, on());
         var judge = obj.JudgeFrom(at);
         var changes = new List<Change>();
-        // A guest's right ends if the link turns out to be closed. From now on it rests on this decision.
+        // Grant a guest the right explicitly, because a right from an invitation ends if that invitation turns out to have been closed.
         bool isGuest = judge.Of(members.Own.Id, at) >= Right.Manage && !obj.Owners.ContainsKey(person) && !new Roster(obj, at).IsAdded(person);
         if (isGuest || judge.OfPerson(person, at) < right || Reader.IsBackByChance(obj, person, at)) changes.Add(new Change.Gives(person, right));
-        // A former member's card is here still; a guest has none.
+        // Add only the missing cards. A former member's card is still in the log, but a guest has none.
         var missing = cards.Where(card => judge.DeviceOf(card.Device.KeyId.ToString(), at) != (person, Right.Own));
         return members.Entries(null, [.. changes, .. missing.Select(card => new Change.Brings(card))], on);
     }
 }
 
 /// <summary>Members of a private object.</summary>
-/// <param name="Persons">Who may do what, and by which devices, in the order of their key ids.</param>
+/// <param name="Persons">The members with their rights and devices, sorted by key id.</param>
 internal sealed record MemberList(MemberList.Listed[] Persons)
 {
-    /// <summary>The key ids of all their devices.</summary>
+    /// <summary>Returns the key ids of all members' devices.</summary>
     public IReadOnlySet<KeyId> Keys() => Persons.SelectMany(person => person.Devices).Select(device => KeyId.Parse(device)).ToHashSet();
 
-    /// <summary>Guests who are out because their link was closed meanwhile, each with the right of that link.</summary>
+    /// <summary>Guests who have no access because their invitation was closed concurrently, each with the right of that invitation.</summary>
     public Listed[] Late { get; init; } = [];
 
-    /// <summary>The other people who have cards here and no right.</summary>
+    /// <summary>Former members: the other people who have device cards in the object, but no right.</summary>
     public Listed[] Former { get; init; } = [];
 
-    /// <summary>The member whom a key stands for, as a person or a device; null for none.</summary>
+    /// <summary>Returns the member who has the given user or device key, or null.</summary>
     public Listed? Member(string key) => Find(Persons, key);
 
-    /// <summary>The same among all who are or were here.</summary>
+    /// <summary>Returns the member, late guest or former member who has the given user or device key, or null.</summary>
     public Listed? Anybody(string key) => Find(Persons, key) ?? Find([.. Late, .. Former], key);
 
     public static MemberList Of(SealedObject obj, DagVersion at, string? only = null)
@@ -211,13 +216,13 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
     private static Listed? Find(Listed[] among, string key) =>
         Array.Find(among, one => one.Person == key) ?? Array.Find(among, one => one.Devices.Contains(key));
 
-    /// <summary>A person who may do something.</summary>
+    /// <summary>Person with a right and a list of devices.</summary>
     public sealed record Listed(string Person, Right Right, string[] Devices)
     {
-        /// <summary>Whether he is given no new keys: see <see cref="Reader.IsBackByChance"/>.</summary>
+        /// <summary>Whether the member gets no new keys. See <see cref="Reader.IsBackByChance"/>.</summary>
         public bool IsShutOut { get; init; }
 
-        /// <summary>See <see cref="Roster.Extras"/>.</summary>
+        /// <summary>Whether the member joined by an invitation that more people used than it was for. See <see cref="Roster.Extras"/>.</summary>
         public bool IsExtra { get; init; }
     }
 }

@@ -2,22 +2,22 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Outcome of undoing what somebody has changed about the members of a private object.</summary>
-/// <param name="Undone">The entries whose changes were never said then.</param>
-/// <param name="Before">Who reads and writes without that.</param>
-/// <param name="After">Who does with it.</param>
-/// <param name="Back">Entries whose contents count again.</param>
-/// <param name="Gone">Entries whose contents count no more.</param>
+/// <summary>Outcome of undoing membership changes in a private object.</summary>
+/// <param name="Undone">The entries whose membership changes are treated as if they had never been made.</param>
+/// <param name="Before">The members before the undo.</param>
+/// <param name="After">The members after the undo.</param>
+/// <param name="Back">The entries whose content counts again.</param>
+/// <param name="Gone">The entries whose content no longer counts.</param>
 public sealed record MemberUndo(
     IReadOnlyList<ContentHash> Undone, IReadOnlyList<ObjectMember> Before, IReadOnlyList<ObjectMember> After,
     IReadOnlyList<ContentHash> Back, IReadOnlyList<ContentHash> Gone)
 {
-    /// <summary>The entry that has done it; null for a preview, and where there was nothing to undo.</summary>
+    /// <summary>The entry that records the undo. It is null for a preview, or if there was nothing to undo.</summary>
     public ContentHash? Entry { get; init; }
 
     /// <summary>The people who wrote the contents of <see cref="Back"/>.</summary>
     public IReadOnlyList<KeyId> Writers { get; init; } = [];
 
-    /// <summary>Key ids of the invitations that are open again. They have no end any more.</summary>
+    /// <summary>The key ids of the invitations that the undo reopens. These invitations no longer expire.</summary>
     public IReadOnlyList<KeyId> Reopened { get; init; } = [];
 }

@@ -5,12 +5,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions about the note that a private object goes on as another one.</summary>
+/// <summary>Commands for the move notice, which says that a private object was replaced by another object.</summary>
 /// <remarks>Source: docs/protocol/private.md#reading.</remarks>
 internal static class MoveMessages
 {
-    /// <summary>Writes the note; nothing where it stands already.</summary>
-    /// <param name="To">The object that this one goes on as.</param>
+    /// <summary>Command that writes the move notice, unless the object already has it.</summary>
+    /// <param name="To">The object that replaces this one.</param>
     public sealed record Move(ContentHash To) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -21,7 +21,7 @@ internal static class MoveMessages
         }
     }
 
-    /// <summary>Refusal of a write into an object that has moved.</summary>
+    /// <summary>Returns the rejection for a write to an object that has moved.</summary>
     public static Reject Refusal(ContentHash to) =>
         new(RejectCode.InvalidOperation, $"the object is read-only: its owner has a new recovery phrase, and it goes on as {to}");
 }

@@ -5,23 +5,27 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Person who reads a private object.</summary>
-/// <param name="Person">Key id of the person, which is the same in all private objects.</param>
-/// <param name="Right">What he may do.</param>
-/// <param name="Devices">Key ids of the devices by which he does.</param>
+/// <summary>Member of a private object: a person who may at least read it.</summary>
+/// <param name="Person">The person's key id, which is the same in all private objects.</param>
+/// <param name="Right">The person's right in the object.</param>
+/// <param name="Devices">The key ids of the person's devices that have access.</param>
 public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList<KeyId> Devices)
 {
     /// <summary>Whether the person has the right to read, but cannot read new entries.</summary>
-    /// <remarks>Somebody has removed the person, and has lost the right to do so. Let the person in again, or undo the removal, to settle it.</remarks>
+    /// <remarks>
+    /// This happens if a manager removed the person, but lost the right to do so. To resolve it, add the person again, or undo the removal.
+    /// </remarks>
     public bool IsShutOut { get; init; }
 
-    /// <summary>Whether the person came by an invitation that let in more people than it was for. It ends when a manager adds or removes the person.</summary>
+    /// <summary>
+    /// Whether the person joined by an invitation that more people used than it was for. The flag is cleared when a manager adds or removes the person.
+    /// </summary>
     public bool IsExtra { get; init; }
 
-    /// <summary>Your name for the person, which only your devices see; null if you gave none.</summary>
+    /// <summary>Your name for the person, which only your devices see, or null if you gave none.</summary>
     public string? Name { get; init; }
 
-    /// <summary>The name that the person claims to have. Anybody can claim any name. It is null in this version: people cannot give themselves one.</summary>
+    /// <summary>The unverified name that the person claims. It is always null in this version, because people cannot name themselves yet.</summary>
     public string? ClaimedName { get; init; }
 
     internal static ObjectMember Of(MemberList.Listed one) =>
@@ -33,19 +37,19 @@ public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList
     internal ObjectMember Named(Func<KeyId, string?> names) => this with { Name = names(Person) };
 }
 
-/// <summary>Right of a member of a private object; each has those before it.</summary>
+/// <summary>Right of a member of a private object. Each right includes the lower ones.</summary>
 [JsonConverter(typeof(NamedEnumConverter<MemberRight>))]
 public enum MemberRight
 {
-    /// <summary>Reads what is written, also before he came.</summary>
+    /// <summary>May read all content, including content written before the member joined.</summary>
     Read = 1,
 
-    /// <summary>Writes.</summary>
+    /// <summary>May read and write.</summary>
     Write = 2,
 
-    /// <summary>Lets others read and write, and takes that from them.</summary>
+    /// <summary>May also add and remove readers and writers.</summary>
     Manage = 3,
 
-    /// <summary>Everything, for ever: who has made the object.</summary>
+    /// <summary>May do everything, and cannot be removed. The object's creator has this right.</summary>
     Own = 4,
 }
