@@ -92,7 +92,7 @@ public sealed class Attachment : IEquatable<Attachment>
         var map = Literal.Map.Of(("attachment", id.ToString()), ("key", Convert.ToBase64String(key)), ("name", name), ("size", size));
         if (type is not null) map = map.With("type", type);
         if (preview is not null) map = map.With("preview", preview._map.Without("preview"));
-        return Read(map, isPreview: false) ?? throw new ArgumentException("the name or the size is not that of an attachment");
+        return Read(map, isPreview: false) ?? throw new ArgumentException("the name or the size is not valid for an attachment");
     }
 
     private static Attachment? Read(Literal? value, bool isPreview)

@@ -13,7 +13,7 @@ internal static class AttachmentMessages
     {
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            if (target is not AttachmentObject file) return new Reject(RejectCode.BadCiphertext, $"object {target.Id} is no attachment");
+            if (target is not AttachmentObject file) return new Reject(RejectCode.BadCiphertext, $"object {target.Id} is not an attachment");
             int here = at.Tips[^1];
             if (Number < 0 || Number >= here) return new Held(file.Pieces, here, null);
             return AttachmentPayloads.TryReadPiece(file.Scope.TextOf(Number + 1), out byte[]? box)

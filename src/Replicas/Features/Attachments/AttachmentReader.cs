@@ -64,7 +64,7 @@ internal sealed class AttachmentReader(IAttachmentHost host)
         {
             var ask = new ObjectProtocol.Ask(new AttachmentMessages.GetPiece(piece));
             object answer = (await host.AskAsync<ObjectProtocol.Answered>(attachment.Id, ask, cancel).ConfigureAwait(false)).Value;
-            if (answer is not AttachmentMessages.Held held) throw Broken(attachment, "it names an object of another type");
+            if (answer is not AttachmentMessages.Held held) throw Broken(attachment, "its id belongs to an object of another type");
             return held.Pieces == none.Pieces ? held : throw Broken(attachment, "its size is not that of the file");
         }
         catch (ObjectNotHereException)

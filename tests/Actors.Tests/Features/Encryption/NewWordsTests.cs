@@ -73,7 +73,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         foreach (var writer in (HhsNode[])[ann, bob])
         {
             var refused = await Assert.ThrowsAsync<HhsException>(() => WriteAsync(writer, diary, "x"));
-            Assert.Contains($"goes on as {copy}", refused.Message, StringComparison.Ordinal);
+            Assert.Contains($"has moved to {copy}", refused.Message, StringComparison.Ordinal);
         }
         Assert.Equal((MemberAccess.Read, MemberAccess.Write), (await AccessAsync(bob, diary), await AccessAsync(bob, copy)));
         Assert.Equal("secret zebras", await ReadAsync(bob, copy));

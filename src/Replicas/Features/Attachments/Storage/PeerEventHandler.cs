@@ -51,7 +51,8 @@ internal sealed class PeerEventHandler
     {
         if (_role.TryForward(KeeperNews.Sought, id, peer) || _wants.Sought(id, peer) is not { } want) return;
         if (_wants.IsWantedByRule(want) && _room.ForRule(0)(want)) return;
-        _setup.Note(new HhsException(new(RejectCode.OverLimit, $"a peer waits for {id}, which does not fit hhs.attachments.object-bytes-max or free-min")));
+        string detail = $"a peer waits for {id}, but downloading it would violate hhs.attachments.object-bytes-max or free-min";
+        _setup.Note(new HhsException(new(RejectCode.OverLimit, detail)));
     }
 
     private void ProcessJoins()

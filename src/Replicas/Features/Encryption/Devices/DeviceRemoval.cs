@@ -81,7 +81,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         if (record.ValueOf(PhraseChange.Former, member.Person.ToString()) is not null) return $"{key} is not removed: {OfEarlierPhrase}";
         if (member.Right == MemberRight.Own) return $"{key} belongs to the owner of {name}, whose recovery phrase is another one, so nothing was removed";
         string what = member.Person == key ? "a person" : $"a device of {record.Names.Shown(member.Person)}";
-        return $"{key} is {what} in {name}, and no device of this recovery phrase. {Advice.RemoveUser} {member.Person}";
+        return $"{key} is {what} in {name}, not a device of this recovery phrase. {Advice.RemoveUser} {member.Person}";
     }
 
     // Revokes the device in one object. Returns null if neither the user nor the device is a member of that object.

@@ -39,7 +39,7 @@ internal sealed class ObjectMover(
         {
             return before with { Problem = $"It has not moved: {refused.Why.Detail}. Write nothing secret into it any more." };
         }
-        if (!_fetch.IsHere(move.To)) return before with { Problem = $"It goes on as {move.To}, which no connected peer has." };
+        if (!_fetch.IsHere(move.To)) return before with { Problem = $"It has moved to {move.To}, which no connected peer has." };
         await _fetch.PassNamesAsync(old.Id, move.To).ConfigureAwait(false);
         var copy = await host.FollowAsync(move.To).ConfigureAwait(false);
         var leftOut = await LetMembersInAsync(old, move.At, copy).ConfigureAwait(false);

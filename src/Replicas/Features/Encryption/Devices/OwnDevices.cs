@@ -161,8 +161,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
 
     /// <summary>Returns the rejection for an object that is not fetched automatically, because only a revoked device has listed it.</summary>
     public static Reject Doubtful(ContentHash id) =>
-        new(RejectCode.Declined, $"only a removed device has named it. {Advice.JoinById} {id}");
+        new(RejectCode.Declined, $"only a removed device has listed it as yours. {Advice.JoinById} {id}");
 
     private static readonly Reject NoMember = new(RejectCode.InvalidOperation,
-        $"this recovery phrase is no member of it. {Advice.AddCard}");
+        $"this recovery phrase is not a member of the object. {Advice.AddCard}");
 }

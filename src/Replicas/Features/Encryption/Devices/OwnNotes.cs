@@ -38,10 +38,10 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     /// <exception cref="HhsException">The name is invalid, another key has it, or the key belongs to this device.</exception>
     public async Task<string> NameAsync(KeyId person, string name)
     {
-        if (new MemberKeys(host.Journal, host.Identity).Has(person)) throw HhsException.Invalid($"{person} is this device, and no person");
+        if (new MemberKeys(host.Journal, host.Identity).Has(person)) throw HhsException.Invalid($"{person} is the key of this device, not of a person");
         await HomeNames.GiveAsync(home, HomeNames.Person, person, name).ConfigureAwait(false);
         return (await ReadAsync().ConfigureAwait(false)).Names.Of(person)
-            ?? throw HhsException.Invalid("the name is written, and this device cannot read it in home");
+            ?? throw HhsException.Invalid("the name was stored, but this device cannot read it back");
     }
 
     /// <summary>Returns the names in the local home object, plus the names of an object's new guests that are not stored yet.</summary>

@@ -102,13 +102,13 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var now = _own.Ensure().Card.Person.KeyId;
         var record = await home.ReadAsync().ConfigureAwait(false);
         if (record.ValueOf(Former, words.KeyId.ToString()) is not null)
-            throw HhsException.Invalid("this is an earlier recovery phrase of yours, and no new one");
+            throw HhsException.Invalid("this is an earlier recovery phrase of yours, not a new one");
         var pending = PendingPhrase.In(host.Journal);
         if (pending?.Person != words.KeyId)
         {
             // The current phrase is accepted only to continue a change that was started earlier, or on another device.
             if (now == words.KeyId && !record.Of(Former).Any())
-                throw HhsException.Invalid("this is the recovery phrase that you have had so far, and no new one");
+                throw HhsException.Invalid("this is the recovery phrase that you have had so far, not a new one");
             pending = new(words.KeyId, now, now == words.KeyId ? null : home.Id, move) { Copying = pending?.Copying };
         }
         pending = pending with { Moves = pending.Moves || move };

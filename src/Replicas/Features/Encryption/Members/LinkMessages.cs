@@ -109,7 +109,7 @@ internal static class LinkMessages
 
     /// <summary>Rejection for an invitation that is not in the local log. Its entry may still arrive.</summary>
     public static readonly Reject NotOpened = new(RejectCode.InvalidOperation,
-        "the link by which this device is to come in has not arrived yet: whoever has shared it has to sync the object with a peer");
+        "the invitation for this device has not arrived yet: the member who shared it has to sync the object with a peer");
 
     private static string MakerOf(SealedObject obj, Roster.Link link, DagVersion at) => obj.CardOf(link.Maker, at)?.Person.KeyId.ToString() ?? link.Maker;
 }

@@ -40,7 +40,7 @@ internal static class MemberMessages
         public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
         {
             Change[] read = [.. All.Items.ToArray().Select(change => Change.Read(change, isJudged: true)).OfType<Change>()];
-            why = read.Length == All.Items.Length ? default : new(RejectCode.InvalidOperation, "a change is none");
+            why = read.Length == All.Items.Length ? default : new(RejectCode.InvalidOperation, "a membership change is malformed");
             return why == default ? (By is null ? members : new(members.Sealed, By)).Entries(null, read, on) : null;
         }
     }
@@ -115,7 +115,7 @@ internal static class MemberMessages
         public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
         {
             var (obj, at) = (members.Sealed, on());
-            if (obj.JudgeFrom(at).Of(members.Own.Id, at) < Right.Own) return Refuse("only an owner brings back late texts: ask one", out why);
+            if (obj.JudgeFrom(at).Of(members.Own.Id, at) < Right.Own) return Refuse("only an owner can restore a removed member's late changes: ask an owner", out why);
             if (new LateTexts(obj, at).Plan(Removals, out string? not) is not { } plan) return Refuse(not!, out why);
             why = default;
             return plan.SelectMany(changes => members.Entries(null, changes, on));
@@ -145,7 +145,7 @@ internal static class MemberMessages
 
     /// <summary>Rejection of a member command or query on an object that is not private.</summary>
     public static readonly Reject Open = new(RejectCode.InvalidOperation,
-        $"the object is open, so it has no members: anybody with its id can read it. {Advice.CreatePrivate}");
+        $"the object is not private, so it has no members: anybody with its id can read it. {Advice.CreatePrivate}");
 
     /// <summary>Sets the reason for refusing a command, and returns null.</summary>
     public static IEnumerable<Literal.Map>? Refuse(string detail, out Reject why)

@@ -23,5 +23,5 @@ internal static class MoveMessages
 
     /// <summary>Returns the rejection for a write to an object that has moved.</summary>
     public static Reject Refusal(ContentHash to) =>
-        new(RejectCode.InvalidOperation, $"the object is read-only: its owner has a new recovery phrase, and it goes on as {to}");
+        new(RejectCode.InvalidOperation, $"the object is read-only: its owner has a new recovery phrase, and the object has moved to {to}");
 }
