@@ -115,7 +115,7 @@ internal static class MemberMessages
         public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
         {
             var (obj, at) = (members.Sealed, on());
-            if (obj.JudgeFrom(at).Of(members.Own.Id, at) < Right.Own) return Refuse("only an owner can restore a removed member's late changes: ask an owner", out why);
+            if (obj.JudgeFrom(at).Of(members.Own.Id, at) < Right.Own) return Refuse("only an owner can restore late changes: ask an owner", out why);
             if (new LateTexts(obj, at).Plan(Removals, out string? not) is not { } plan) return Refuse(not!, out why);
             why = default;
             return plan.SelectMany(changes => members.Entries(null, changes, on));
