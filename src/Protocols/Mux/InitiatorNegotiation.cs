@@ -17,7 +17,7 @@ namespace Hhs.Protocols.Mux;
     {
         (NegotiationState.AwaitingAnswer, NegotiationInput.FrameArrived f) => OnAnswer(f.Frame),
         (NegotiationState.AwaitingAnswer, NegotiationInput.DeadlinePassed) =>
-            NegotiationStep.Close(RejectCode.TimedOut, "no answer to the interest", redial: peer == PeerKind.Original),
+            NegotiationStep.Close(RejectCode.TimedOut, "no answer to the topic request", redial: peer == PeerKind.Original),
         (NegotiationState.Open, NegotiationInput.DeadlinePassed) => new(state),   // A late timer is harmless.
         (NegotiationState.Closed, _) => new(state),
         _ => NegotiationStep.Close(RejectCode.UnexpectedMessage, $"in {state.GetType().Name}"),
@@ -28,6 +28,6 @@ namespace Hhs.Protocols.Mux;
         MuxFrame.Accept(var accepted) when accepted == topic =>
             new(new NegotiationState.Open(), new NegotiationEffect.Opened(topic)),
         MuxFrame.Reject(var rejected) when rejected == topic => NegotiationStep.Close(RejectCode.Declined, "the topic was rejected"),
-        _ => NegotiationStep.Close(RejectCode.UnexpectedMessage, "the interest was not answered by the next frame"),
+        _ => NegotiationStep.Close(RejectCode.UnexpectedMessage, "the next frame did not answer the topic request"),
     };
 }

@@ -16,18 +16,19 @@ namespace Hhs.Protocols.Mux;
         (NegotiationState.AwaitingInterest, NegotiationInput.FrameArrived { Frame: MuxFrame.Interest(var topic) }) =>
             new(new NegotiationState.AwaitingVerdict(topic), new NegotiationEffect.AskVerdict(topic)),
         (NegotiationState.AwaitingInterest, NegotiationInput.FrameArrived) =>
-            NegotiationStep.Close(RejectCode.UnexpectedMessage, "the first frame is not an interest"),
+            NegotiationStep.Close(RejectCode.UnexpectedMessage, "the first frame is not a topic request"),
         (NegotiationState.AwaitingVerdict s, NegotiationInput.Decided { Accept: true }) => new(
             new NegotiationState.Open(),
             new NegotiationEffect.SendFrame(new MuxFrame.Accept(s.Topic)), new NegotiationEffect.Opened(s.Topic)),
         (NegotiationState.AwaitingVerdict s, NegotiationInput.Decided) => new(
             new NegotiationState.Closed(), new NegotiationEffect.SendFrame(new MuxFrame.Reject(s.Topic)),
             new NegotiationEffect.CloseTransport(new(RejectCode.Declined, "the topic was rejected"), Redial: false)),
-        (NegotiationState.AwaitingInterest, NegotiationInput.DeadlinePassed) => NegotiationStep.Close(RejectCode.TimedOut, "no interest came"),
-        (NegotiationState.AwaitingVerdict, NegotiationInput.DeadlinePassed) => NegotiationStep.Close(RejectCode.TimedOut, "no verdict came"),
+        (NegotiationState.AwaitingInterest, NegotiationInput.DeadlinePassed) => NegotiationStep.Close(RejectCode.TimedOut, "the peer requested no topic"),
+        (NegotiationState.AwaitingVerdict, NegotiationInput.DeadlinePassed) =>
+            NegotiationStep.Close(RejectCode.TimedOut, "the topic request was not decided in time"),
         (NegotiationState.Open, NegotiationInput.DeadlinePassed) => new(state),   // A late timer is harmless.
         (NegotiationState.Closed, _) => new(state),
-        (_, NegotiationInput.Decided) => throw new ArgumentException($"no verdict is due in {state.GetType().Name}", nameof(input)),
+        (_, NegotiationInput.Decided) => throw new ArgumentException($"no decision is expected in state {state.GetType().Name}", nameof(input)),
         _ => NegotiationStep.Close(RejectCode.UnexpectedMessage, $"in {state.GetType().Name}"),
     };
 }

@@ -117,7 +117,7 @@ internal sealed class PeerSession : SecureLink
                 return true;
             case SessionPhase.Open when opened is MuxFrame.Presence(var said): return OnPresence(said, frame.Length);
             case SessionPhase.Open: OnControl(opened); break;
-            default: throw new InvalidOperationException($"no frame is taken in {_phase}");
+            default: throw new InvalidOperationException($"the session cannot receive a frame in phase {_phase}");
         }
         return false;
     }
@@ -132,7 +132,7 @@ internal sealed class PeerSession : SecureLink
         if (!base.TimerFired(timer)) return;
         switch (timer, _phase)
         {
-            case (SessionTimer.Deadline, SessionPhase.Greeting): Fail(RejectCode.TimedOut, "no hello came"); break;
+            case (SessionTimer.Deadline, SessionPhase.Greeting): Fail(RejectCode.TimedOut, "the peer sent no hello frame"); break;
             case (SessionTimer.Deadline, SessionPhase.Negotiating):
                 AdvanceNegotiation(new NegotiationInput.DeadlinePassed());
                 break;
@@ -154,7 +154,7 @@ internal sealed class PeerSession : SecureLink
         if (Remote!.Kind == PeerKind.Native) Open(null);
         else if (!_hasDialled) Negotiate(new ResponderNegotiation());
         else if (open.First is { } first) Negotiate(new InitiatorNegotiation(first, PeerKind.Original));
-        else Fail(RejectCode.Declined, "the peer runs the TypeScript version, and has none of the objects that are here or looked for");
+        else Fail(RejectCode.Declined, "the peer runs the TypeScript version, and has none of the objects that this node has or needs");
     }
 
     /// <summary>Updates the session after topics were opened or closed on this node, or their allow lists have changed.</summary>
@@ -278,7 +278,7 @@ internal sealed class PeerSession : SecureLink
     {
         if (frame is not MuxFrame.Hello hello)
         {
-            Fail(RejectCode.UnexpectedMessage, "the first frame is no hello");
+            Fail(RejectCode.UnexpectedMessage, "the first frame is not a hello frame");
             return;
         }
         Abilities = hello with
@@ -355,12 +355,12 @@ internal sealed class PeerSession : SecureLink
         {
             case MuxFrame.Interest(var asked):
                 if (!Topics.OnInterest(asked))
-                    Charge(new(RejectCode.Malformed, "interest in what is no object's id"), 1, _now);
+                    Charge(new(RejectCode.Malformed, "the requested topic is not an object id"), 1, _now);
                 break;
             case MuxFrame.Accept(var accepted): Topics.OnAccept(accepted); break;
             case MuxFrame.Reject(var rejected):
                 if (!Topics.OnReject(rejected))
-                    Charge(new(RejectCode.UnexpectedMessage, "joins and leaves a topic again and again"), 1, _now);
+                    Charge(new(RejectCode.UnexpectedMessage, "the peer repeatedly joins and leaves a topic"), 1, _now);
                 break;
             case MuxFrame.NoRoom(var refused, var limit): Topics.OnNoRoom(refused, limit); break;
             case MuxFrame.Introduce(var said) when Abilities.TakesIntroductions:

@@ -266,7 +266,7 @@ internal sealed class SessionTopics
         // There is no penalty, because a peer with many objects may offer all of them.
         if (_declinedByUs.Count >= _declinedMax || !_declinedByUs.Add(topic)) return;
         if (_declinedByUs.Count == _declinedMax)
-            _session.Add(new SessionEffect.Issue($"has asked for {_declinedMax} topics that are not here; further ones are forgotten"));
+            _session.Add(new SessionEffect.Issue($"has requested {_declinedMax} unavailable topics; further ones are not remembered"));
     }
 
     private void TellNoRoom(string topic, RelayLimit? limit)

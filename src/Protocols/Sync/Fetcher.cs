@@ -82,7 +82,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (PayloadsOf(peer, meta.RequestId) is not { } fetch) return;
         if (fetch.Announced >= 0 || meta.PayloadCount > fetch.Expected.Count)
         {
-            Fail(peer, "payload-response-meta announces more than was asked for, or comes again");
+            Fail(peer, "payload-response-meta is repeated, or announces more payloads than were requested");
             return;
         }
         fetch.LastHeard = context.Now;
@@ -104,7 +104,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         bool isAnnounced = fetch.Received < fetch.Announced;
         if (!isInSequence || !isAnnounced || !fetch.Expected.Remove(message.Hash))
         {
-            Fail(peer, "payload-msg out of sequence, unasked for, or beyond what was announced");
+            Fail(peer, "payload-msg is out of sequence, was not requested, or exceeds the announced count");
             return;
         }
         fetch.LastHeard = context.Now;
@@ -177,7 +177,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         walk.Bytes += message.Length;
         if (walk.Received > walk.MaxHeaders || isEmptyWithMoreLeft)
         {
-            Fail(peer, "more entries than were asked for, or none though some are left");
+            Fail(peer, "the response has more entries than were requested, or is empty although entries remain");
             return;
         }
         // True if the object has validated all earlier entries, and so was waiting for this peer.
@@ -285,7 +285,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
             if (!fetch.Auto) return true;
             bool isWithinShare = entry.Source.HeldBytes + bytes <= _settings.PendingPayloadBytesMax / 4;
             if (isWithinShare) return true;
-            Reject why = new(RejectCode.OverLimit, "too many payloads ahead of their predecessors'");
+            Reject why = new(RejectCode.OverLimit, "too many payloads arrived before their predecessors");
             Fail(fetch.Peer, why, Penalties.OverLimit);
             return false;
         }
@@ -310,7 +310,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         {
             if (!fetch.Expected.Remove(entry.Hash))
             {
-                Fail(fetch.Peer, new(RejectCode.HashMismatch, "an entry that was not asked for"), Penalties.HashMismatch);
+                Fail(fetch.Peer, new(RejectCode.HashMismatch, "the peer sent an entry that was not requested"), Penalties.HashMismatch);
                 return;
             }
             if (IsOtherwiseSpelled(fetch.Peer, entry)) return;
@@ -319,7 +319,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
             if (!TryHold(fetch, awaiting, entry, bytes + PendingEntries.SizeOf(entry.Header))) return;
         }
         if (message.Number == 0) Finish(fetch);
-        else if (entries.Count == 0) Fail(fetch.Peer, "no entries, though some are left");
+        else if (entries.Count == 0) Fail(fetch.Peer, "the response is empty although entries remain");
     }
 
     // Fails the peer and returns true if the payload was hashed in a JSON spelling that the object does not accept.
@@ -468,7 +468,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         {
             walk.Peer.Announced = null;
             walk.Peer.Retired.Add(walk.RequestId);
-            Fail(walk.Peer, new(RejectCode.UnexpectedMessage, "announced what it does not show"), Penalties.Unfounded);
+            Fail(walk.Peer, new(RejectCode.UnexpectedMessage, "the peer did not send the entries that it announced"), Penalties.Unfounded);
             return;
         }
         if (walk.PayloadsAnnounced > 0)
@@ -495,7 +495,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         ulong bit = pending.BitOf(peer.Id);
         foreach (var entry in lacking) entry.Holders &= ~bit;
         if (lacking.Exists(e => e.Holders == 0))
-            Fail(peer, new(RejectCode.UnexpectedMessage, "has headers without their payloads"), Penalties.Unfounded);
+            Fail(peer, new(RejectCode.UnexpectedMessage, "the peer did not send the payloads for its headers"), Penalties.Unfounded);
     }
 
     // Cancels a payload request without a penalty, and queues the missing payloads to be requested again.
@@ -533,13 +533,13 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (peer.Retired.Contains(requestId)) return;
         if (_headers.Find(peer, requestId) is not null)
         {
-            Fail(peer, "payloads before the headers were complete");
+            Fail(peer, "payloads arrived before the headers were complete");
             return;
         }
         bool isNewcomer = context.Now - peer.JoinedAt < _settings.RequestTimeout;
         bool isWithinLimit = peer.Inherited.Count < InheritedMax || peer.Inherited.Contains(requestId);
         if (isNewcomer && isWithinLimit) peer.Inherited.Add(requestId);
-        else context.Charge(peer, new(RejectCode.UnexpectedMessage, "an answer to nothing that was asked"), Penalties.Unexpected);
+        else context.Charge(peer, new(RejectCode.UnexpectedMessage, "the response matches no request"), Penalties.Unexpected);
     }
 
     private void Retire(Fetch fetch)
@@ -578,9 +578,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
 
     private static readonly TimeSpan HeaderTime = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(1);
-    private static readonly Reject TooManyAhead = new(RejectCode.OverLimit, "too many entries that do not lead to our history");
+    private static readonly Reject TooManyAhead = new(RejectCode.OverLimit, "too many entries that do not connect to the local history");
     private static readonly Reject Silence = new(RejectCode.TimedOut, "a request went unanswered");
-    private static readonly Reject TooSlow = new(RejectCode.TimedOut, "next to nothing came of what it was asked for, and others have it");
+    private static readonly Reject TooSlow = new(RejectCode.TimedOut, "the peer delivered almost none of the requested entries, which other peers have");
 
     private const int StartLooked = 64;
     private const int InheritedMax = 8;   // A few more than the requests that one object sends to one peer at a time.

@@ -47,7 +47,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     {
         if (walk.Announced >= 0) return "a second header-response-meta";
         if (meta.HeaderCount > walk.MaxHeaders || meta.PayloadCount > (meta.Complete ? meta.HeaderCount : 0))
-            return "header-response-meta announces more than was asked for";
+            return "header-response-meta announces more items than were requested";
         walk.LastHeard = context.Now;
         walk.Announced = meta.HeaderCount;
         walk.Complete = meta.Complete;
@@ -60,15 +60,15 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     {
         if (batch.Sequence != walk.NextSequence++ || batch.Headers.Count == 0 || walk.Received + batch.Headers.Count > walk.Announced)
         {
-            return (Unexpected("header-batch out of sequence, empty, or with more than was announced"), Penalties.Unexpected);
+            return (Unexpected("header-batch is out of sequence, is empty, or exceeds the announced count"), Penalties.Unexpected);
         }
         walk.LastHeard = context.Now;
         var share = pending.ShareOf(walk.Peer.Id);
         foreach (var (hash, header) in batch.Headers)
         {
-            if (hash != header.Hash) return (new(RejectCode.HashMismatch, $"a header that is not {hash.Short}"), Penalties.HashMismatch);
+            if (hash != header.Hash) return (new(RejectCode.HashMismatch, $"a header does not match its hash {hash.Short}"), Penalties.HashMismatch);
             if (!walk.Reachable.TryGetValue(hash, out bool had) || had)
-                return (Unexpected("a header that the walk does not reach, or a second time"), Penalties.Unexpected);
+                return (Unexpected("a header is repeated, or is not part of the requested history"), Penalties.Unexpected);
             walk.Reachable[hash] = true;
             foreach (var prev in header.PrevEntryHashes.Hashes) walk.Reachable.TryAdd(prev, false);
             if (pending.Add(header, share) is not { } entry)
@@ -81,7 +81,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         }
         walk.Received += batch.Headers.Count;
         if (share.Weight <= _settings.PendingEntriesPerPeerMax) return null;
-        return (new(RejectCode.OverLimit, $"more than {_settings.PendingEntriesPerPeerMax} headers that do not lead to our history"), Penalties.HashMismatch);
+        string detail = $"more than {_settings.PendingEntriesPerPeerMax} headers that do not connect to the local history";
+        return (new(RejectCode.OverLimit, detail), Penalties.HashMismatch);
     }
 
     /// <summary>Ends a request whose response is complete. Returns false if the peer did not deliver the entries that it had announced.</summary>

@@ -59,7 +59,7 @@ namespace Hhs.Protocols.Sync;
         int[] prev = new int[hashes.Count];
         for (int i = 0; i < prev.Length; i++)
         {
-            if (!TryIndex(hashes[i], out prev[i])) throw new UnreachableException($"{hashes[i].Short} was admitted before what stands on it");
+            if (!TryIndex(hashes[i], out prev[i])) throw new UnreachableException($"predecessor {hashes[i].Short} is not in the replica");
         }
         return prev;
     }

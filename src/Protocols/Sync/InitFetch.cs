@@ -69,7 +69,7 @@ namespace Hhs.Protocols.Sync;
 
         if (Entry.First(response.CreatePayload, id) is not { } create)
         {
-            Expel(input.Peer, new(RejectCode.HashMismatch, $"a create payload that is not {id.Short}'s"), Penalties.HashMismatch, effects);
+            Expel(input.Peer, new(RejectCode.HashMismatch, $"the create payload does not match the id {id.Short}"), Penalties.HashMismatch, effects);
             return;
         }
         _over = true;
@@ -94,7 +94,7 @@ namespace Hhs.Protocols.Sync;
         if (now >= _deadline)
         {
             _over = true;
-            effects.Add(new SyncEffect.GaveUp(new(RejectCode.TimedOut, $"no peer showed the create payload of {id.Short}")));
+            effects.Add(new SyncEffect.GaveUp(new(RejectCode.TimedOut, $"no peer sent the create payload of {id.Short}")));
             return;
         }
         PeerId[] next = [.. _peers.Take(AskedAtOnceMax)];

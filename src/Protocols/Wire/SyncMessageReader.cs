@@ -133,7 +133,7 @@ internal ref struct SyncMessageReader
                 if (key.SequenceEqual("\"hash\""u8)) hashText = value;
                 else if (key.SequenceEqual("\"header\""u8)) headerText = value;
             }
-            if (fields.Broken) return Fail("headers holds what is no map");
+            if (fields.Broken) return Fail("an item of headers is not a map");
             if (!TryHash(hashText, "hash", out var hash) || !TryHeader(headerText, out var header)) return false;
             read.Add(new(hash, header));
         }

@@ -40,7 +40,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
         await peer.HandshakeAsync(KeyAgreement.Native);
         await peer.SendMuxAsync(new MuxFrame.Interest(Under.Set.Id.ToString()));
         await peer.IsClosedAsync();
-        await Logged("UnexpectedMessage: the first frame is no hello");
+        await Logged("UnexpectedMessage: the first frame is not a hello frame");
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
         await peer.SendTextAsync("{}", Under.Set.Id.ToString());
         await peer.IsClosedAsync();
-        await Logged("UnexpectedMessage: the first frame is not an interest");
+        await Logged("UnexpectedMessage: the first frame is not a topic request");
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
         for (int i = 0; i < 2000; i++) await peer.SendMuxAsync(new MuxFrame.Interest(ContentHash.Of(BitConverter.GetBytes(i)).ToString()));
         await Under.Metrics.Counts(Counter, before + 1999);
-        await Logged("has asked for 32 topics that are not here; further ones are forgotten");   // the fixture's DeclinedTopicsMax
+        await Logged("has requested 32 unavailable topics; further ones are not remembered");   // the fixture's DeclinedTopicsMax
         await IsServed(peer);
     }
 
@@ -92,7 +92,7 @@ public sealed class AfterTheHandshakeTests(HostileFixture fixture) : HostileTest
         long before = Under.Metrics[Faults("Malformed")];
         await using var peer = await RawPeer.JoinedAsync(Under.Address, Under.Set.Id);
         await peer.UntilClosedAsync(i => peer.SendMuxAsync(new MuxFrame.Interest($"{i}".PadLeft(60_000, 'x'))), 200);
-        await Logged("Malformed: interest in what is no object's id");
+        await Logged("Malformed: the requested topic is not an object id");
         await Under.Metrics.Counts(Faults("Malformed"), before);
     }
 

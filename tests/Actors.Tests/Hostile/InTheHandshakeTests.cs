@@ -117,7 +117,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
         await using var peer = await RawPeer.ConnectAsync(Under.Address);
         await peer.HandshakeAsync(KeyAgreement.Native);
         await peer.IsClosedAsync();
-        await Logged("TimedOut: no hello came");
+        await Logged("TimedOut: the peer sent no hello frame");
     }
 
     [Fact]
@@ -125,6 +125,6 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
     {
         await using var peer = await RawPeer.AsOriginalAsync(Under.Address);
         await peer.IsClosedAsync();
-        await Logged("TimedOut: no interest came");
+        await Logged("TimedOut: the peer requested no topic");
     }
 }

@@ -26,7 +26,7 @@ public sealed class LiesTests(HostileFixture fixture) : HostileTest(fixture)
             await peer.SendSyncAsync(new SyncMessage.HeaderBatch(ask.RequestId, 0, [new(Tip(i), new Header(Tip(9), Under.Root))]));
         }
         await peer.IsClosedAsync();
-        await Logged("HashMismatch: a header that is not");
+        await Logged("HashMismatch: a header does not match its hash");
         await Under.Metrics.Counts(Faults("HashMismatch"), before + 1);
     }
 
@@ -178,7 +178,7 @@ public sealed class LiesTests(HostileFixture fixture) : HostileTest(fixture)
                     await peer.SendSyncAsync(new SyncMessage.HeaderBatch(ask.RequestId, sequence, [.. batch.Select(h => new NamedHeader(h.Hash, h))]));
             }
         });
-        await Logged("headers that do not lead to our history");
+        await Logged("headers that do not connect to the local history");
     }
 
     [Fact]
@@ -194,6 +194,6 @@ public sealed class LiesTests(HostileFixture fixture) : HostileTest(fixture)
                 await peer.SendSyncAsync(new SyncMessage.HeaderResponseMeta(ask.RequestId, 0, Complete: true, 0));
             }
         });
-        await Logged("announced what it does not show");
+        await Logged("the peer did not send the entries that it announced");
     }
 }

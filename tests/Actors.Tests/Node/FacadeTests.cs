@@ -19,7 +19,7 @@ public sealed class FacadeTests
         await using var node = await HhsNode.StartAsync(new() { Objects = new() { FetchTimeout = TimeSpan.FromMilliseconds(100) } });
         var unknown = ContentHash.Of([1]);
         var failure = await Assert.ThrowsAsync<HhsException>(() => node.OpenAsync(unknown));
-        Assert.Equal($"no peer showed the create payload of {unknown.Short}", failure.Message);
+        Assert.Equal($"no peer sent the create payload of {unknown.Short}", failure.Message);
         Assert.Empty(await node.ObjectsAsync());
     }
 

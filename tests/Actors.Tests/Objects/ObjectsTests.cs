@@ -272,6 +272,6 @@ public sealed class ObjectsTests : IAsyncLifetime
         }
         for (int i = 0; i < 200; i++) answers.Add(Task.FromResult(await Say(new ObjectsProtocol.Open(unknown))));   // the moment that it has given up
         // Who asks while it gives up has peers asked anew, and is not told of an earlier failure.
-        Assert.All(await Task.WhenAll(answers), answer => Assert.Contains("no peer showed", Assert.IsType<ObjectProtocol.Refused>(answer).Why.Detail, StringComparison.Ordinal));
+        Assert.All(await Task.WhenAll(answers), answer => Assert.Contains("no peer sent", Assert.IsType<ObjectProtocol.Refused>(answer).Why.Detail, StringComparison.Ordinal));
     }
 }

@@ -35,7 +35,7 @@ internal sealed class QuietSender(PeerSession session)
         if (!_waiting.TryGetValue(topic, out var frames)) _waiting.Add(topic, frames = new());
         frames.Enqueue(new(frame, messageBytes, from));
         _waitingBytes += CostOf(frame.Length);
-        if (_waitingBytes > WaitingBytesMax) session.Close(new(RejectCode.OverLimit, "the peer does not read what it asks for"), isFault: true);
+        if (_waitingBytes > WaitingBytesMax) session.Close(new(RejectCode.OverLimit, "the peer does not read the data it requested"), isFault: true);
         else SendNext(now);
     }
 

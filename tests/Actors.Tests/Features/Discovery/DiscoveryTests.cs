@@ -61,7 +61,7 @@ public sealed class DiscoveryTests : IAsyncLifetime
         var copy = await MeshNet.NewSet(other, "shared");
         directory.Add(shared.Id, other);   // from here on the one dials, and asks for what is there
         await MeshNet.Syncs(shared, copy, "shared");
-        Assert.DoesNotContain(log.Since(0).Concat(otherLog.Since(0)), l => l.Contains("topics that are not here", StringComparison.Ordinal));
+        Assert.DoesNotContain(log.Since(0).Concat(otherLog.Since(0)), l => l.Contains("unavailable topics", StringComparison.Ordinal));
         Assert.False(await MeshNet.Has(one, own.Id));
         Assert.False(await MeshNet.Has(other, alsoOwn.Id));
     }
