@@ -38,7 +38,7 @@ internal sealed class EntryNames(ContentHash[]? stored = null)
     /// <returns>False if an entry has a missing predecessor, or if the block's list of predecessors is malformed.</returns>
     internal bool TryAdd(int first, LogBlock block)
     {
-        if (_names.Count > 0) throw new InvalidOperationException("a block after single records");
+        if (_names.Count > 0) throw new InvalidOperationException("a block cannot follow single records");
         var prev = block.Prev.Span;
         int at = 0;
         if (first < _inBlocks) return false;

@@ -122,7 +122,7 @@ internal sealed class Device : INamedObjects
         {
             var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
             if (_names.TryFind(name, out var named) && named != handle.Id)
-                throw HhsException.Invalid($"'{name}' is the name of object {named} already: take another name");
+                throw HhsException.Invalid($"'{name}' is the name of object {named} already: choose another name");
             (isPrivate, handle.TypeId) = (status.IsPrivate, status.TypeId);
             return handle;
         }, cancel).ConfigureAwait(false);

@@ -71,9 +71,9 @@ internal static class ObjectInvitations
     public static bool TryEndpoint(string text, out InvitedEndpoint endpoint, out string why)
     {
         endpoint = null!;
-        why = $"a link-local address is dialled with the name of a network card, which each machine has its own of; {Advice.NetworkAddress}";
+        why = $"a link-local address needs the name of a network interface, which differs on each machine; {Advice.NetworkAddress}";
         bool isOne = !IsLinkLocal(text) && InvitedEndpoint.TryParse(text, out endpoint!, out why);
-        why = isOne ? "" : $"'{text}' cannot stand in an invitation: {why}";
+        why = isOne ? "" : $"'{text}' cannot be used in an invitation: {why}";
         return isOne;
     }
 

@@ -143,7 +143,7 @@ public static class ObjectMessages
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            why = new(RejectCode.InvalidOperation, $"a {Reject.Excerpt(target.TypeId)} has no operation '{Reject.Excerpt(Word)}', or takes several for that");
+            why = new(RejectCode.InvalidOperation, $"a {Reject.Excerpt(target.TypeId)} has no operation '{Reject.Excerpt(Word)}', or needs several entries");
             var payloads = target.Description?.Operation(Word)?.Make([.. Arguments], target, at).ToArray();
             return payloads is [var only] ? ObjectTypes.Sign(target, only, at, author) : null;
         }
@@ -204,7 +204,7 @@ public static class ObjectMessages
     private static bool TryGetChild(ReplicatedObject target, ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child, out Reject why)
     {
         child = null;
-        if (target.Scope.Held is { } held) throw held.Missing("what a nested object has");
+        if (target.Scope.Held is { } held) throw held.Missing("the content of a nested object");
         bool found = ReplicatedSet.In(target)?.TryGetChild(id, out child) ?? (target as ReplicatedRecord)?.TryGetChild(id, out child) ?? false;
         why = found ? default : new(RejectCode.InvalidOperation, $"object {target.Id} has no nested object {id}");
         return found && child is not null;

@@ -15,14 +15,14 @@ internal static class OriginalCompatibility
         if (replica.Rules == RuleSet.Ours)
             return new(RejectCode.InvalidOperation, $"the TypeScript version does not read objects of the type {Reject.Excerpt(replica.Object.TypeId)}");
         if (replica.Rules == rules) return null;
-        string now = $"object {replica.Id} is shared with the original at {replica.Rules.Name}";
+        string now = $"object {replica.Id} is shared with the TypeScript version {replica.Rules.Name}";
         if (replica.AreRulesFound)
-            return new(RejectCode.InvalidOperation, $"{now}, as its log here shows: make a new one for {rules.Name}, and write the contents again. "
-                + $"If others have it for {rules.Name}, delete it here, and join it again for that one");
+            return new(RejectCode.InvalidOperation, $"{now}, as its log shows: make a new one for {rules.Name}, and write the contents again. "
+                + $"If other peers have it for {rules.Name}, delete it here, and join it again for that version");
         if (IsTakenBy(replica, payloads, rules)) return null;
         return new(
             RejectCode.InvalidOperation,
-            $"{now}, and has texts or lists that {rules.Name} reads otherwise: delete it here, and join it again for that one");
+            $"{now}, and has texts or lists that {rules.Name} reads differently: delete it here, and join it again for that version");
     }
 
     // Replays the log under the other rule set. Each entry must be valid there and get the same tags, because the tags are already stored.

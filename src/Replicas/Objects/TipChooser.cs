@@ -50,7 +50,7 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
 
     private Reject NotJoined(int tips, Reject refusal)
     {
-        string problem = $"{tips} entries were written concurrently, and such an operation must be based on all of them, of which {tipsMax} fit";
+        string problem = $"{tips} entries were written concurrently, and such an operation must be based on all of them, but can name only {tipsMax}";
         string cause = refusal.Detail is null
             ? "Its author may not write an entry that merges them first"
             : $"The entry that would merge them first is refused: {refusal.Detail}";

@@ -103,7 +103,7 @@ public sealed class OriginalCommandTests
         foreach (string version in (string[])["d3c0937", "newest"]) Assert.Equal(0, (await bob.HhsAsync("original", id, version)).Code);   // a line break is taken by both
         await bob.HhsAsync("add", id, "--json-element", LongArray);
         var late = await bob.HhsAsync("original", id, "d3c0937");
-        Assert.Contains("delete it here, and join it again for that one", late.Errors, StringComparison.Ordinal);
+        Assert.Contains("delete it here, and join it again for that version", late.Errors, StringComparison.Ordinal);
         Assert.Equal(0, (await bob.HhsAsync("drop", id, "--whole", "--lose-changes")).Code);
 
         await alice.HhsAsync("add", "s", "--json-element", LongArray);

@@ -34,7 +34,7 @@ internal static class HomeBeginning
         void Add(Entry entry)
         {
             payloads.All.Add(entry.Hash, (Literal.Map)entry.Payload);
-            if (replica.Admit(entry) is not Judgement.Admitted) throw new System.Diagnostics.UnreachableException("a home does not begin so");
+            if (replica.Admit(entry) is not Judgement.Admitted) throw new System.Diagnostics.UnreachableException("a first home entry was refused");
             made.Add(entry);
         }
     }

@@ -144,7 +144,7 @@ internal sealed class PersonSetting(IJournal journal)
             bool hadKey = HasKey;
             for (int attempt = 0; !TryWrite(change); attempt++)
             {
-                if (attempt == AttemptsMax) throw new JournalException(JournalFault.Locked, "Other nodes keep changing the person of this store. Try again.");
+                if (attempt == AttemptsMax) throw new JournalException(JournalFault.Locked, "Other nodes keep changing the user of this store. Try again.");
             }
             if (Value is not { } kept) return;
             // A newly created key file is unused if another node has created the user first.

@@ -42,7 +42,7 @@ internal static class PersonWords
         if (Array.FindIndex(words, word => !InvitationWords.IsWord(word)) is >= 0 and var wrong)
         {
             string word = words[wrong][..Math.Min(words[wrong].Length, ShownCharsMax)];
-            return Reject.Refuse(RejectCode.Malformed, $"word {wrong + 1} is mistyped: '{word}' is no word of a recovery phrase", out why);
+            return Reject.Refuse(RejectCode.Malformed, $"word {wrong + 1} is mistyped: '{word}' is not a recovery phrase word", out why);
         }
         if (words.Length != Count)
         {
@@ -51,7 +51,7 @@ internal static class PersonWords
         }
         why = default;
         person = Columns.Select(columns => SecretOf(Down(words, columns))).FirstOrDefault(secret => secret is not null);
-        return person is not null || Reject.Refuse(RejectCode.HashMismatch, "a word is mistyped, or in another place: the checksum does not fit", out why);
+        return person is not null || Reject.Refuse(RejectCode.HashMismatch, "a word is mistyped, or out of order: the checksum does not match", out why);
     }
 
     /// <summary>Returns the words of a text, without numbers and punctuation. If the words are numbered from 1, they are sorted by their numbers.</summary>

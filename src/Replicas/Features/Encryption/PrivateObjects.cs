@@ -60,7 +60,7 @@ internal static class PrivateObjects
         if (RuleSet.IsOfOriginal(type) || !types.TryGet(type, out var known) || !known.CanBeNested)
             return new(RejectCode.Unsupported, $"an object of the type '{Reject.Excerpt(type)}' cannot be private");
         return AuthorityRules.Read(create) is null ? null
-            : new(RejectCode.InvalidOperation, "a private object has members with roles, and no capability object");
+            : new(RejectCode.InvalidOperation, "a private object has members with roles, and cannot use a permissions object");
     }
 
     private static ReadOnlySpan<byte> Type => "hhs-actors/sealed_v1"u8;

@@ -95,7 +95,7 @@ public static class SetMessages
         public object Answer(ReplicatedObject target, DagVersion at)
         {
             if (AsSet(target, out var why) is not { } set) return why;
-            if (set.Scope.Held is { } held) throw held.Missing("what a nested object has");
+            if (set.Scope.Held is { } held) throw held.Missing("the content of a nested object");
             if (set.TryGetChild(Child, out var child)) return Query.Answer(child, at);
             return new Reject(RejectCode.Declined, $"the set has no nested object {Child}");
         }

@@ -44,7 +44,7 @@ public sealed class PersonWordsTests
     [Fact]
     public void A_mistake_is_told_as_one_of_a_recovery_phrase()
     {
-        Assert.Equal("word 2 is mistyped: 'b0ba' is no word of a recovery phrase", Why(string.Join(' ', [Words[0], "b0ba", .. Words[2..]])));
+        Assert.Equal("word 2 is mistyped: 'b0ba' is not a recovery phrase word", Why(string.Join(' ', [Words[0], "b0ba", .. Words[2..]])));
         Assert.Equal("these are 23 words, and a recovery phrase has 24", Why(string.Join(' ', Words[1..])));
         Assert.Equal("these are 25 words, and a recovery phrase has 24", Why(string.Join(' ', [.. Words, Words[0]])));
         Assert.Equal("this text is too long: a recovery phrase has 24 words", Why(new string('a', 5000)));
