@@ -61,7 +61,7 @@ internal sealed class KeptFiles : IAsyncDisposable
             }
             catch (HhsException failure)
             {
-                if (failure.Message != told) warn($"{failure.Message}. It is tried again until it can");
+                if (failure.Message != told) warn($"{failure.Message}. The node will keep retrying");
                 told = failure.Message;
             }
             await Task.Delay(pause, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

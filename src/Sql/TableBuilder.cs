@@ -39,9 +39,10 @@ internal sealed class TableBuilder(
         var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
         if (source.TypeId == SpaceType.Id)
         {
-            if (choice.TypedColumns is not null) throw EditPlanner.Refusal($"'{choice.Name}' is a space: name one of its members, as '{choice.Name}_MEMBER'");
+            if (choice.TypedColumns is not null) throw EditPlanner.Refusal($"'{choice.Name}' is a space: name one of its objects, as '{choice.Name}_MEMBER'");
             var members = await new SpaceHandle(source, null).MembersAsync(cancel).ConfigureAwait(false);
-            if (members.Count == 0) throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' has no members yet, and so no tables"));
+            if (members.Count == 0)
+                throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is a space without objects, so it has no tables yet"));
             var added = new List<TableNote>();
             foreach (var member in members)
             {
@@ -51,7 +52,7 @@ internal sealed class TableBuilder(
             return added;
         }
         if (isWritable == true && (await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is private: its table can only be read"));
+            throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is private, so its table must be read-only"));
         var rows = await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false);
         if (rows is null or { Kind: RowKind.Record }) RequireUntyped(choice);
         return [await AddTableAsync(choice, id, null, rows?.Columns ?? [], isWritable, cancel).ConfigureAwait(false)];
@@ -68,9 +69,9 @@ internal sealed class TableBuilder(
             if (tables.GetValueOrDefault(database.NameOf(table)) is not { } definition)
                 throw EditPlanner.Refusal($"there is no table '{table}' here");
             if (!tables.ContainsKey(database.NameOf(target)))
-                throw EditPlanner.Refusal($"{table}.{column} refers to '{target}', which is no table here yet: add it, too");
+                throw EditPlanner.Refusal($"{table}.{column} refers to '{target}', which is not a table in this database yet: add it too");
             if (definition.ColumnOf(column) is null)
-                throw EditPlanner.Refusal($"'{table}' has no column '{column}' yet: 'hhs tables rebuild {databaseArgument}' takes in new ones");
+                throw EditPlanner.Refusal($"'{table}' has no column '{column}' yet: 'hhs tables rebuild {databaseArgument}' adds columns for new properties");
         }
     }
 
@@ -126,7 +127,7 @@ internal sealed class TableBuilder(
         TableNote Create()
         {
             bool exists = database.Has(name);
-            if (exists && !database.IsOurs(name)) throw EditPlanner.Refusal($"there is another table '{name}': give the object another name");
+            if (exists && !database.IsOurs(name)) throw EditPlanner.Refusal($"the database already has another table '{name}': give the object another name");
             var columns = new TableColumns(database.NameOf, []);
             if (choice.Columns.Count > 0) columns.Open(builtIn);
             columns.Begin(choice.Columns);

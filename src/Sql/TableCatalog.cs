@@ -125,5 +125,5 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
         public void Dispose() => semaphore.Release();
     }
 
-    private const string ForceAdvice = "'hhs tables add --yes' takes over, and may count an edit twice";
+    private const string ForceAdvice = "'hhs tables add --yes' takes over anyway, but may apply an edit twice";
 }

@@ -23,7 +23,7 @@ internal sealed class TableNameResolver(
         if (ContentHash.TryParse(choice.Name, out var id))
         {
             string name = SqlNames.In(node.Journal).FirstOrDefault(each => each.Id == id).Name
-                ?? throw EditPlanner.Refusal($"object {id} has no name here, which its tables need. {SqlNames.Advice}");
+                ?? throw EditPlanner.Refusal($"object {id} has no name on this node, and its tables need one. {SqlNames.Advice}");
             await builder.AddAsync(choice.Called(name), id, isWritable, cancel).ConfigureAwait(false);
             return;
         }

@@ -66,5 +66,5 @@ internal sealed class TableTransactions(
         }
     }
 
-    private const string StillPending = ". The edits wait there, and are taken later: do not write them again";
+    private const string StillPending = ". The edits are pending, and will be applied later: do not write them again";
 }

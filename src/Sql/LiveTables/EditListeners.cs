@@ -44,5 +44,5 @@ internal sealed class EditListeners
     }
 
     private const int WaitingMax = 100_000;
-    private const string TooSlow = "more than 100,000 edits wait to be reported: hhs_refused has the last ones that were refused";
+    private const string TooSlow = "the subscriber is too slow: more than 100,000 edits are unread. The table hhs_refused lists the latest refused edits";
 }

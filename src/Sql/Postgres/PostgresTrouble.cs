@@ -20,20 +20,20 @@ internal static class PostgresTrouble
         {
             PostgresException { SqlState: PostgresErrorCodes.InvalidPassword } => $"the password of {user} is wrong. {Password}",
             PostgresException { SqlState: PostgresErrorCodes.InvalidCatalogName } =>
-                $"{server} has no database '{to.Database ?? user}': make it with 'createdb'",
+                $"{server} has no database '{to.Database ?? user}': create it with 'createdb'",
             PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } said when said.MessageText.Contains("schema", StringComparison.Ordinal) =>
-                $"{said.MessageText}: its owner can say 'grant create on schema public to \"{user}\"'",
+                $"{said.MessageText}: its owner can run 'grant create on schema public to \"{user}\"'",
             PostgresException { SqlState: PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown or PostgresErrorCodes.CannotConnectNow } said =>
-                $"nobody answers at {server} for now: {said.MessageText}",
+                $"cannot connect to {server} at the moment: {said.MessageText}",
             PostgresException said => said.MessageText,
             { InnerException: SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } } =>
                 $"there is no host '{to.Host}'",
             { InnerException: AuthenticationException } =>
-                $"the certificate of {server} is not trusted, or is for another host: name the file of its authority by sslrootcert=FILE",
+                $"the certificate of {server} is not trusted, or is for another host: specify the CA certificate with sslrootcert=FILE",
             { InnerException: FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException or CryptographicException } =>
                 $"a certificate or key cannot be read: {failure.InnerException.Message}",
             { InnerException: SocketException or IOException } =>
-                $"nobody answers at {server}: is PostgreSQL running there, and does it listen on that address?",
+                $"cannot connect to {server}: is PostgreSQL running there, and does it listen on that address?",
             // If several hosts were tried, report the first error.
             { InnerException: AggregateException { InnerExceptions: [DbException first, ..] } } => WordsOf(first, target),
             { InnerException: TimeoutException } => $"{server} does not answer",
@@ -42,5 +42,5 @@ internal static class PostgresTrouble
         };
     }
 
-    private const string Password = "Write it into ~/.pgpass, as HOST:PORT:DATABASE:USER:PASSWORD, and have 'chmod 600' keep others out";
+    private const string Password = "Write it into ~/.pgpass, as HOST:PORT:DATABASE:USER:PASSWORD, and protect the file with 'chmod 600'";
 }

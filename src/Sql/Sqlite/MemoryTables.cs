@@ -119,7 +119,7 @@ internal sealed class MemoryTables : IAsyncDisposable
     public string WhyNot(SqliteException failure)
     {
         string words = WordsOf(failure);
-        if (words.StartsWith("too many attached", StringComparison.Ordinal)) return "a query is about the objects here, and not about other files";
+        if (words.StartsWith("too many attached", StringComparison.Ordinal)) return "a query can read only this node's objects, and cannot attach other files";
         if (failure.SqliteErrorCode == ReadOnly) return "a query only reads (SQLite: readonly database)";
         if (words.EndsWith("syntax error", StringComparison.Ordinal))
         {
@@ -155,7 +155,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         if (found.Count == 0)
         {
             string[] there = [.. Tables.Take(TablesTold).Select(each => each.Table)];
-            string others = there.Length == 0 ? "none is a table yet" : $"there are {string.Join(", ", [.. there, ObjectRows.Values])}";
+            string others = there.Length == 0 ? "this node has no tables yet" : $"there are {string.Join(", ", [.. there, ObjectRows.Values])}";
             throw HhsException.Invalid($"no object here has the name '{table}': {others}. {SqlNames.Advice}");
         }
         var source = await _node.OpenAsync(found[0]).WaitAsync(cancel).ConfigureAwait(false);
@@ -172,7 +172,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         await FillAsync(table, rows.Columns, rows.AllAsync(status.Frontier, cancel), cancel).ConfigureAwait(false);
     }
 
-    private static string NoTable(string value) => $"'{value}' is one value and no table: select value from {ObjectRows.Values} where name = '{value}'";
+    private static string NoTable(string value) => $"'{value}' is a single value, not a table: select value from {ObjectRows.Values} where name = '{value}'";
 
     private async Task FillAsync(
         string table, IEnumerable<string> columns, IAsyncEnumerable<Row> rows, CancellationToken cancel, params IReadOnlyList<TableColumn> known)

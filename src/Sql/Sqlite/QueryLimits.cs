@@ -49,7 +49,7 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
         if (failure.SqliteErrorCode == raw.SQLITE_TOOBIG) return HhsException.Invalid($"a value or row of the query is longer than {ValueBytesMax >> 20} MiB");
         if (failure.SqliteErrorCode != raw.SQLITE_INTERRUPT) return null;
         if (!_isFull) return new OperationCanceledException(Reading.IsCancellationRequested ? Reading : cancel);
-        return HhsException.Invalid($"the query needs more than {_allowedBytes >> 20} MiB of memory: sort or group fewer rows, and give each recursion an end");
+        return HhsException.Invalid($"the query needs more than {_allowedBytes >> 20} MiB of memory: sort or group fewer rows, and limit each recursion");
     }
 
     private bool MustStop()

@@ -18,7 +18,7 @@ public sealed class QueryTests
         Assert.Equal(("bob", "3"), (joined.GetProperty("key").GetString(), joined.GetProperty("key_2").GetString()));   // neither hides the other
         Assert.Contains("00FF", (await folder.HhsAsync("query", "select x'00ff'")).Output, StringComparison.Ordinal);
         string other = Path.Combine(folder.Path, "other.db");
-        Assert.Contains("not about other files", (await folder.HhsAsync("query", $"attach '{other}' as other")).Errors, StringComparison.Ordinal);
+        Assert.Contains("cannot attach other files", (await folder.HhsAsync("query", $"attach '{other}' as other")).Errors, StringComparison.Ordinal);
         Assert.False(File.Exists(other));
         Assert.Contains("Write with 'hhs set'", (await folder.HhsAsync("query", "delete from people")).Errors, StringComparison.Ordinal);
         var refused = await folder.HhsAsync("query", "select * from person");
