@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
@@ -6,16 +7,19 @@ using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Presence;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
 /// <summary>Listens, carries out what its <see cref="Dialler"/> decides, and knows which topics are carried and to whom each is open.</summary>
-[EditorBrowsable(Never)] public sealed partial class MeshActor : HandlerActor, IWithTimers
+[EditorBrowsable(Never)] public sealed class MeshActor : HandlerActor, IWithTimers
 {
     private readonly MeshSetup _setup;
     private readonly NodeInstance _instance;
@@ -31,7 +35,9 @@ namespace Hhs.Actors.Mesh;
     private readonly NetworkWatch _network;
     private IActorRef _watcher = ActorRefs.Nobody;
     private RelayAccess? _relay;
-    private long _sessionNumber, _topicNumber;
+    private IActorRef? _presence;
+    private ImmutableHashSet<string>? _rooms;
+    private long _sessionNumber, _topicNumber, _admissions;
     private int _inbound;
 
     /// <summary>Props of a node's mesh.</summary>
@@ -118,6 +124,26 @@ namespace Hhs.Actors.Mesh;
         Receive<NetworkWatch.Changed>(_ => _dialler.Woken(Now));
     }
 
+    // Attachment transfers name peers by their keys. These handlers pass each request to the sessions, which hold the state.
+    private void ReceiveVisits()
+    {
+        Receive<VisitProtocol.GetSources>(get =>
+        {
+            var answers = Visitable.Select(session => AskAsync(session.Actor, get, new VisitProtocol.Sources([]))).ToArray();
+            Task.WhenAll(answers).PipeTo(Sender, success: all => new VisitProtocol.Sources([.. all.SelectMany(some => some.Peers)]));
+        });
+        Receive<VisitProtocol.Look>(look =>
+        {
+            // The oldest, so that each look goes to the same one. If it is busy or ending, the next look tells more.
+            if (With(look.Peer).MinBy(session => session.Admission) is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
+            else AskAsync(oldest.Actor, look, new VisitProtocol.Seen(new Visit())).PipeTo(Sender);
+        });
+        Receive<VisitProtocol.EndVisit>(end =>
+        {
+            foreach (var session in With(end.Peer)) session.Actor.Tell(end);
+        });
+    }
+
     /// <summary>Listen there. Answered by <see cref="Listening"/>, or by a <see cref="Status.Failure"/> with a <see cref="TransportException"/>.</summary>
     internal sealed record Listen(Uri Address);
 
@@ -126,6 +152,9 @@ namespace Hhs.Actors.Mesh;
 
     /// <summary>Somebody has connected: at a listener, or through a relay.</summary>
     internal sealed record Accepted(IFrameConnection Connection, bool IsThroughDoor = false);
+
+    /// <summary>To sessions: these topics have presence now, one of them only just, or no more.</summary>
+    internal sealed record RoomsChanged(ImmutableHashSet<string> Rooms, string Changed);
 
     private sealed record DialTick;
 
@@ -352,9 +381,46 @@ namespace Hhs.Actors.Mesh;
         _dialler.Ended(SenderId, ended.End, Now);
     }
 
-    private static readonly TimeSpan ListenersStop = TimeSpan.FromSeconds(2);
+    private IEnumerable<Session> Visitable => _sessions.Values.Where(session => session is { Info: not null, Admission: not null });
+
+    private IEnumerable<Session> With(KeyId peer) => Visitable.Where(session => session.Info!.KeyId == peer);
+
+    private static async Task<T> AskAsync<T>(IActorRef session, object question, T otherwise)
+    {
+        try
+        {
+            return await session.Ask<T>(question, SessionsAnswerWithin).ConfigureAwait(false);
+        }
+        catch (AskTimeoutException)
+        {
+            return otherwise;
+        }
+    }
+
+    // Presence costs nothing until it is used: its actor starts with the first presence message,
+    // and sessions report only the topics that use presence.
+    private bool TryPresence(object message)
+    {
+        switch (message)
+        {
+            case PresenceActor.FromSession or PresenceRequest:
+                _presence ??= Context.ActorOf(PresenceActor.Props(_setup.Random), "presence");
+                _presence.Forward(message);
+                return true;
+            case PresenceActor.RoomChanged(var id, var isOpen):
+                string topic = id.ToString();
+                _rooms ??= ImmutableHashSet.Create<string>(StringComparer.Ordinal);
+                _rooms = isOpen ? _rooms.Add(topic) : _rooms.Remove(topic);
+                TellSessions(new RoomsChanged(_rooms, topic));
+                return true;
+            default: return false;
+        }
+    }
 
     private string Schemes => string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"));
+
+    private static readonly TimeSpan ListenersStop = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SessionsAnswerWithin = TimeSpan.FromSeconds(5);
 }
 
 /// <summary>Parts and settings of a mesh.</summary>

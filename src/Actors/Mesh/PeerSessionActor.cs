@@ -7,18 +7,20 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
 /// <summary>One connection to one peer: carries out what its <see cref="PeerSession"/> decides.</summary>
-internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWithUnboundedStash
+internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "one connection to one peer");
     private readonly SessionSetup _setup;
     private readonly IFrameConnection _connection;
     private readonly PeerSession _session;
+    private readonly SessionPresence _presence;
     private readonly PeerId _self;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly UnsentFrames _unsent = new();
@@ -34,7 +36,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
 
     public PeerSessionActor(SessionSetup setup)
     {
-        (_setup, _connection, _carried, _rooms, _self) = (setup, setup.Connection, setup.Topics, setup.Rooms, new(Self.Path.Name));
+        (_setup, _connection, _carried, _self) = (setup, setup.Connection, setup.Topics, new(Self.Path.Name));
         (_note.About, _note.Phase) = (_connection.Remote, nameof(SessionPhase.Handshaking));
         IHandshake handshake = setup.Dialled is { } address
             ? new InitiatorHandshake(setup.Handshake, setup.Random, new(address.KeyId))
@@ -44,6 +46,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
             TakesPresence = setup.TakesPresence, TakesAttachments = true, Rank = setup.Rank,
         }, setup.Settings);
+        _presence = new(setup, _session, Self);
         if (setup.WantsAll) _session.Topics.WantAll();
         else _session.Topics.Want(setup.Wanted);
         ReceiveFrames();
@@ -89,7 +92,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
     {
         _connection.Close("the session ended");
         foreach (string topic in _joined.Keys.ToArray()) Leave(topic);
-        LeaveAllPresence();
+        _presence.LeaveAll();
         foreach (string topic in _session.Topics.Unanswered) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId), Self);
         _session.Dispose();
         SyncMetrics.SessionClosed(_openSince is not null, _ending?.Code.ToString() ?? "Remote");
@@ -154,6 +157,20 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
         });
     }
 
+    private bool TryPresence(object message)
+    {
+        switch (message)
+        {
+            case PresenceEffect.Send send:
+                if (!_session.TrySend(send.Frames, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_self, 0));
+                return true;
+            case MeshActor.RoomsChanged(var topics, var changed):
+                _presence.TopicsChanged(topics, changed);
+                return true;
+            default: return false;
+        }
+    }
+
     private void OnCharge(MeshProtocol.Charge charge)
     {
         if (charge.Points == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(charge.Why.Detail));
@@ -205,18 +222,18 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
             case SessionEffect.Issue(var what): _log.Info("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, what); break;
             case SessionEffect.Joined(var topic):
                 Join(topic);
-                JoinPresence(topic);
+                _presence.Join(topic);
                 if (!_topics!.IsQuiet(topic)) RaiseJoined();
                 break;
             case SessionEffect.Left(var topic):
                 if (_misfits.Remove(topic) && _misfits.Count == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(null));
                 Leave(topic);
-                LeavePresence(topic);
+                _presence.Leave(topic);
                 break;
             case SessionEffect.Measured(var roundTrip): _setup.Mesh.Tell(new MeshProtocol.RoundTripMeasured(roundTrip)); break;
             case SessionEffect.Message message: PassOn(message); break;
             case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(ContentHash.Parse(topic), limit); break;
-            case SessionEffect.Presence heard: PassOn(heard); break;
+            case SessionEffect.Presence received: _presence.Forward(received); break;
             case SessionEffect.Send(var frame, var messageBytes, var from):
                 _unsent.Add(frame.Length, messageBytes, from as IActorRef);
                 _connection.Send(frame);

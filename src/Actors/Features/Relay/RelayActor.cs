@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
@@ -10,6 +11,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Telemetry;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Relay;
@@ -22,8 +24,10 @@ namespace Hhs.Actors.Relay;
 /// A request takes a place in the book at once and waits for its turn to be fetched from whoever asked. Hosted topics are passive: the
 /// relay looks for nobody and is found. The record of who asked is written before the object is, so that nothing is stored for nobody.
 /// Sessions, mesh and discovery are the business of the nodes' desks (<see cref="RelayDeskActor"/>).
+/// A person's home outlasts the retention while there is room: it is unused exactly when all devices are lost, and the recovery phrase leads nowhere else.
+/// Entries under way when an object met a bound are still stored, at most sync.pending-payload-bytes-max.
 /// </remarks>
-internal sealed partial class RelayActor : HandlerActor, IWithTimers
+internal sealed class RelayActor : HandlerActor, IWithTimers
 {
     private readonly RelaySetup _setup;
     private readonly IActorRef _objects;
@@ -37,6 +41,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, Dictionary<IActorRef, int>> _users = [];
     private readonly Dictionary<ContentHash, long> _dropping = [];   // and when that was said
     private readonly Dictionary<ContentHash, DateTimeOffset> _saved = [];
+    private Queue<ContentHash>? _unread;   // objects that may name attachments, while they are being read
     private (int Objects, long Bytes) _counted;
     private long _changes;
 
@@ -81,6 +86,10 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
         public bool IsUnderWay { get; set; }
     }
 
+    private sealed record DeclinedLooked(ContentHash Id, int Entries);
+
+    private sealed record Named(ContentHash By, ContentHash[]? Ids, DateTimeOffset Begun);
+
     private sealed record SweepTick
     {
         public static readonly SweepTick Instance = new();
@@ -109,6 +118,8 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     protected override void PostStop() => RelayMetrics.Hosts(-_counted.Objects, -_counted.Bytes);
 
     private new DateTimeOffset Now => _setup.Clock.GetUtcNow();
+
+    // Connections to the nodes
 
     private void OnHello(RelayDeskProtocol.Hello hello)
     {
@@ -141,6 +152,8 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     }
 
     private void Change(ContentHash id, TopicMode mode) => TellDesks(new RelayDeskProtocol.Hosts(id, mode, ++_changes));
+
+    // Requests and fetches
 
     private void OnAsked(RelayDeskProtocol.Asked asked)
     {
@@ -248,7 +261,217 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
         _counted = now;
     }
 
+    // Usage, quotas and retention
+
+    private void OnUsers(RelayDeskProtocol.Users users)
+    {
+        if (!_desks.ContainsKey(Sender)) return;   // it would not be heard to go
+        if (users.IsAll)
+        {
+            var usedBefore = _users.Where(u => u.Value.ContainsKey(Sender)).Select(u => u.Key);
+            foreach (var id in usedBefore.Except(users.Counts.Select(c => c.Id)).ToArray()) SetUsers(id, Sender, 0);
+        }
+        foreach (var (id, count) in users.Counts) SetUsers(id, Sender, count);
+    }
+
+    private void SetUsers(ContentHash id, IActorRef desk, int count)
+    {
+        if (_book.Find(id) is null) return;
+        if (!_users.TryGetValue(id, out var desks)) _users.Add(id, desks = []);
+        if (count > 0) desks[desk] = count;
+        else desks.Remove(desk);
+        if (desks.Count == 0) _users.Remove(id);
+        CountUsers(id);
+        LookAtDeclined(id);
+    }
+
+    // Whoever has it fetched uses it, too.
+    private void CountUsers(ContentHash id)
+    {
+        int peers = _users.TryGetValue(id, out var users) ? users.Values.Sum() : 0;
+        int fetchers = _fetches.ContainsKey(id) ? 1 : 0;
+        _book.SetUsers(id, peers + fetchers, Now);
+        SaveUse(id);
+    }
+
+    private void OnGrew(ContentHash id, long bytes)
+    {
+        bool isFirst = _book.Find(id) is { Bytes: 0 };
+        if (isFirst && QuietObjects.PiecesOf(_setup.Journal, id) is { } pieces) _book.IsAttachment(id, pieces);
+        var stop = _book.Grew(id, bytes, Now);
+        Count();
+        if (stop is not { } bound) return;
+        // What nobody uses makes room first.
+        if (bound != RelayStop.ObjectBytes && Sweep()) return;
+        if (_book.Find(id) is { Pieces: not null } attachment)
+        {
+            Decline(attachment, bound);
+            return;
+        }
+        var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored: beyond {Setting(bound)}");
+        RelayMetrics.Stopped(bound.ToString());
+        _log.Warning("Object {0} is no longer synced: {1}", id, why);
+        Change(id, TopicMode.Dormant);
+        Context.System.EventStream.Publish(new RelayProtocol.Stopped(id, why));
+
+        bool Sweep()
+        {
+            OnSweep();
+            var homes = _book.MakeRoomFor(id, Now);
+            foreach (var home in homes) Drop(home);
+            if (homes.Count > 0) OnSweep();   // carries again what has room now
+            return _book.Find(id) is { Stopped: null };
+        }
+    }
+
+    private static string Setting(RelayStop bound) => bound switch
+    {
+        RelayStop.ObjectBytes => "hhs.relay.object-bytes-max",
+        RelayStop.KeyBytes => "hhs.relay.bytes-per-key-max of its owner",
+        _ => "hhs.relay.bytes-max",
+    };
+
+    private void OnSweep()
+    {
+        var now = Now;
+        foreach (var id in _users.Keys) _book.Used(id, now);
+        foreach (var own in new KeptRecords(_setup.Journal).All()) _book.Used(own.Id, now);   // attachments of the operator's own objects
+        foreach (var id in _book.Due(now))
+        {
+            _book.Forget(id);
+            Drop(id);
+        }
+        foreach (var id in _book.Resume()) Change(id, TopicMode.Passive);
+        foreach (var hosted in _book.Hosted) LookAtDeclined(hosted.Id);
+        // One that nobody has answered for: its node may be gone. What is asked for again meanwhile is not to be dropped.
+        var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropAgainAfter).ToArray();
+        foreach (var (id, _) in unanswered) TellToDrop(id);
+        foreach (var hosted in _book.Hosted) SaveUse(hosted.Id);
+        Count();
+        ReadNames(now);
+    }
+
+    // Each is a write to the disk, so a use soon after a saved one is left to the book's slack.
+    private void SaveUse(ContentHash id)
+    {
+        if (_book.Find(id) is not { } hosted || !_saved.TryGetValue(id, out var at) || hosted.LastUsed - at <= _book.Slack / 2) return;
+        try
+        {
+            Save(hosted);
+        }
+        catch (JournalException refused)   // a full store still serves, and each sweep tries again
+        {
+            _log.Info("The use of object {0} is stored later: {1}", id, refused.Message);
+        }
+    }
+
+    private void Drop(ContentHash id)
+    {
+        _users.Remove(id);
+        TellToDrop(id);
+        RelayMetrics.Dropped();
+        _log.Info("Object {0} is dropped: nobody has used it for {1}", id, _setup.Settings.Quotas.Retain);
+    }
+
+    // By its operator. One that is being fetched has just been asked for.
+    private void OnDrop(ContentHash id)
+    {
+        if (_book.Find(id) is null || _fetches.ContainsKey(id)) return;
+        _book.Forget(id);
+        _users.Remove(id);
+        TellToDrop(id);
+        RelayMetrics.Dropped();
+        Count();
+    }
+
+    private void TellToDrop(ContentHash id)
+    {
+        _dropping[id] = Stopwatch.GetTimestamp();
+        _objects.Tell(new ObjectsProtocol.Drop(id));
+    }
+
+    private void OnDropped(ContentHash id)
+    {
+        if (!_dropping.Remove(id)) return;   // said twice
+        if (_book.Find(id) is null) Release(id);   // else it has been asked for again meanwhile
+        Context.System.EventStream.Publish(new RelayProtocol.Dropped(id));
+    }
+
+    private void Release(ContentHash id)
+    {
+        RelayRecord.Remove(_setup.Journal, id);
+        _saved.Remove(id);
+        Change(id, TopicMode.Active);
+    }
+
+    // Attachments
+
+    // A device that syncs briefly may remind of nothing. So before an attachment goes, the use of an open object counts for all that it names.
+    private void ReadNames(DateTimeOffset now)
+    {
+        if (_unread is not null || (now - _book.NamesReadAt).Duration() <= _book.Slack || !_book.HasExpiredAttachments(now)) return;
+        _unread = new(NamingMarks.In(_setup.Journal).Where(id => _book.Find(id) is not null || IsOurs(id)));
+        ReadNextNames(now);
+    }
+
+    private void ReadNextNames(DateTimeOffset begun)
+    {
+        if (!_unread!.TryDequeue(out var id))
+        {
+            (_unread, _book.NamesReadAt) = (null, begun);
+            OnSweep();
+            return;
+        }
+        _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false))), AnswerWithin).PipeTo(
+            Self,
+            success: answer => new Named(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], begun),
+            failure: _ => new Named(id, null, begun));
+    }
+
+    private void OnNamed(Named named)
+    {
+        var by = _book.Find(named.By);   // null for the operator's own, which are always in use
+        // An object that has not answered may name any attachment of its owner. It must not keep those of others.
+        var ids = named.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
+        foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? named.Begun);
+        ReadNextNames(named.Begun);
+    }
+
+    // An attachment that exceeds a quota is stopped first, so that its peers learn the reason.
+    // It is dropped once they have left, because an incomplete attachment is useless.
+    private void Decline(HostedObject attachment, RelayStop bound)
+    {
+        _refusals.Add(new(attachment.Owner, bound == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
+        RelayMetrics.Stopped(bound.ToString());
+        _log.Info("Attachment {0} is declined: attachments get four fifths of {1}", attachment.Id, Setting(bound));
+        Change(attachment.Id, TopicMode.Dormant);
+        LookAtDeclined(attachment.Id);
+    }
+
+    private bool IsDeclined(ContentHash id) => _book.Find(id) is { Pieces: not null, Stopped: not null, Users: 0 };
+
+    // Without an answer the next sweep asks again.
+    private void LookAtDeclined(ContentHash id)
+    {
+        if (!IsDeclined(id)) return;
+        _objects.Ask(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetStatus.Instance), AnswerWithin)
+            .PipeTo(Self, success: answer => new DeclinedLooked(id, (answer as ObjectProtocol.Status)?.Entries ?? 0), failure: _ => new DeclinedLooked(id, 0));
+    }
+
+    // All of it can have come before the stop took effect. Then its sender may have been told so, and may rely on that.
+    private void OnDeclinedLooked(DeclinedLooked looked)
+    {
+        if (looked.Entries == 0 || !IsDeclined(looked.Id)) return;
+        if (looked.Entries > _book.Find(looked.Id)!.Pieces)
+        {
+            _book.Resume(looked.Id);
+            Change(looked.Id, TopicMode.Passive);
+        }
+        else OnDrop(looked.Id);
+    }
+
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DropAgainAfter = TimeSpan.FromMinutes(2);
 }
 
 /// <summary>Services and settings of a relay and its desks.</summary>
