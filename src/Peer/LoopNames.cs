@@ -8,30 +8,31 @@ using Hhs.Model.Types;
 
 namespace Hhs.Peer;
 
-/// <summary>A page's rules for names: a name is free until its object is written. Also the peers that the page keeps.</summary>
+/// <summary>Manages the local names of a page's objects, and the peers that the page dials again after a restart.</summary>
+/// <remarks>A name can be given to another object as long as nothing has been written to the object that has the name.</remarks>
 internal sealed class LoopNames(LoopPeer peer)
 {
     private readonly LocalNames _names = new(peer.Journal);
 
     public IReadOnlyList<(string Name, ContentHash Id)> All => _names.All;
 
-    /// <summary>Makes an object, with a name if one is given.</summary>
-    /// <exception cref="HhsException">It cannot be a name, or another object has it.</exception>
+    /// <summary>Creates an object, and gives it the name if that is not null.</summary>
+    /// <exception cref="HhsException">The name is invalid, or belongs to another object.</exception>
     public async Task<ObjectHandle> CreateAsync(Literal.Map create, string? name, RuleSet? rules = null, bool isPrivate = false)
     {
         if (name is not null) RequireFree(name, isPrivate ? default : peer.Types.CreateEntry(create, rules).Hash);
         var made = await peer.CreateAsync(create, rules, isPrivate).ConfigureAwait(false);
         if (name is null) return made;
-        await peer.StoreAsync().ConfigureAwait(false);   // or a crash could leave the name alone
+        await peer.StoreAsync().ConfigureAwait(false);   // Store the object first, so that a crash cannot leave a name without an object.
         _names.Give(name, made.Id);
         return made;
     }
 
-    /// <summary>Takes part in somebody's object, which comes when a peer is connected that has it.</summary>
-    /// <param name="invitation">The invitation. Who invites is believed about what the object holds, where only a part is taken.</param>
-    /// <param name="name">The name that it gets here; null for none.</param>
-    /// <param name="part">What of it, such as "last 100"; null for all of it.</param>
-    /// <exception cref="HhsException">It is no invitation, or there is no such part; or another object has the name.</exception>
+    /// <summary>Joins the object of an invitation. The object arrives once a peer that has it is connected.</summary>
+    /// <param name="invitation">The invitation. For a partial copy, the inviter is trusted about the contents of the object.</param>
+    /// <param name="name">The local name for the object; null for none.</param>
+    /// <param name="part">The extent of a partial copy, such as "last 100"; null for a full copy.</param>
+    /// <exception cref="HhsException">The invitation or the part is invalid, or the name belongs to another object.</exception>
     public async Task<ObjectHandle> JoinAsync(string invitation, string? name, string? part = null)
     {
         var read = ObjectInvitations.Read(invitation);
@@ -39,39 +40,39 @@ internal sealed class LoopNames(LoopPeer peer)
         return await peer.Device.JoinAsync(read, name, part, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>The object of an invitation. The first time it waits until all is here that the connected peers have.</summary>
+    /// <summary>Opens the object of an invitation. The first call waits until all entries of the connected peers have arrived.</summary>
     /// <param name="invitation">The invitation.</param>
-    /// <param name="name">The name that it gets once it is here; with a number behind it where an object that was written has that.</param>
-    /// <param name="requireAsync">Refuses an object that is not as the page expects it. That one gets no name.</param>
-    /// <param name="withItems">Whether the page's own items under that name are copied into it, so that it can take the name.</param>
-    /// <exception cref="HhsException">It is no invitation, or its link does not let this device in.</exception>
+    /// <param name="name">The preferred local name. A number is appended if the name belongs to another object that has been written to.</param>
+    /// <param name="requireAsync">Throws if the object is not of the kind that the page expects. The object then gets no name.</param>
+    /// <param name="withItems">Whether the page's own items under that name are copied into the object, so that the object can take the name.</param>
+    /// <exception cref="HhsException">The invitation is invalid, or does not admit this device.</exception>
     public async Task<(ObjectHandle Handle, string Name)> OpenInvitedAsync(
         string invitation, string name, Func<ObjectHandle, Task> requireAsync, bool withItems)
     {
         Check(name);
         var handle = await peer.Device.DownloadAsync(ObjectInvitations.Read(invitation), requireAsync, CancellationToken.None).ConfigureAwait(false);
-        // The invitation comes with the page's address. Opening a second link must not pass the first inviter's items on.
+        // The invitation comes from the page's URL. Opening a second link must not pass the first inviter's items to the second inviter.
         if (withItems && _names.TryFind(name, out var own) && new Inviters(peer.Journal).Of(own) is null)
             await peer.Device.TakeNameWithItemsAsync(name, handle, CancellationToken.None).ConfigureAwait(false);
         await peer.Loop.DoAsync(() => name = GiveFree(name, handle.Id)).ConfigureAwait(false);
         return (handle, name);
     }
 
-    /// <summary>Stays connected to a peer, also after the page was closed and opened again.</summary>
+    /// <summary>Adds a peer to stay connected to, and stores its address, so that the page dials it again after a restart.</summary>
     public void Keep(PeerAddress address)
     {
         peer.Journal.PutSetting(StoreKeys.Peer + address, ReadOnlyMemory<byte>.Empty);
         peer.AddPeer(address);
     }
 
-    /// <summary>Ends what <see cref="Keep"/> began.</summary>
+    /// <summary>Disconnects from a peer, and deletes the address that <see cref="Keep"/> stored.</summary>
     public void Leave(PeerAddress address)
     {
         peer.Journal.PutSetting(StoreKeys.Peer + address, null);
         peer.RemovePeer(address);
     }
 
-    /// <summary>The peers of <see cref="Keep"/>.</summary>
+    /// <summary>Dials all peers whose addresses <see cref="Keep"/> stored.</summary>
     public void DialKept()
     {
         foreach (var (key, _) in peer.Journal.Settings(StoreKeys.Peer))
@@ -101,7 +102,7 @@ internal sealed class LoopNames(LoopPeer peer)
         return name;
     }
 
-    // One in which nothing was ever written gives its name up: apps make their objects when they start, and may join somebody's later.
+    // An object that was never written to gives up its name, because apps create their objects at startup and may join a shared object later.
     private bool IsTaken(string name, ContentHash id) =>
         _names.TryFind(name, out var known) && known != id && peer.Objects.Any(stored => stored.ObjectId == known && stored.EntryCount > 1);
 }

@@ -24,8 +24,33 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Peer;
 
-/// <summary>A whole peer on one thread: keeps replicas in a journal, judges every entry itself, and syncs with other peers.</summary>
-/// <remarks>For a browser's tab, and for a command that nobody else hears of.</remarks>
+/// <summary>
+/// A complete peer on one event loop, without actors. It stores objects in a journal, validates every entry, and syncs with other peers.
+/// </summary>
+/// <remarks>
+/// <para>
+/// It runs in the worker of a web page, inside <c>HhsPeer</c>, and in commands that use a store without a running node.
+/// The decisions are made by the same state machines that a node's actors use. This class connects those machines to each other.
+/// </para>
+/// <para>
+/// The inputs are calls from handles and pages, frames from connections, and timers.
+/// The outputs are commits to the journal, frames to peers, results of calls, and streams of changes.
+/// </para>
+/// <para>
+/// The state of objects and connections belongs to <see cref="Loop"/>. Any thread may call the methods, which post their work to the loop.
+/// Members that must be used on the loop say so in their comments.
+/// </para>
+/// <para>
+/// A write is applied in memory first. Pending writes of all objects are committed together when the loop is idle.
+/// A call completes only after the entries that it wrote or read are stored.
+/// If a commit fails, the affected objects are reloaded from the journal, and the calls that wrote to them fail.
+/// </para>
+/// <para>
+/// <see cref="LoopObjects"/> holds the open objects, and <see cref="CallRunner"/> delays results until the commit.
+/// <see cref="Connections"/> holds the sessions, and <see cref="LoginClient"/> talks to an app's server.
+/// <see cref="Device"/> provides names, invitations and background work, and uses this class as its host.
+/// </para>
+/// </remarks>
 internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 {
     private readonly LoopObjects _objects;
@@ -35,12 +60,12 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     private readonly CancellationTokenSource _closed = new();
     private LoginClient? _login;
 
-    /// <summary>Starts. Its identity is kept in the journal.</summary>
-    /// <param name="journal">Where replicas are kept; used by nobody else.</param>
-    /// <param name="connect">Makes connections.</param>
-    /// <param name="verify">Verifies signatures ahead; null to leave all to the code that judges.</param>
-    /// <param name="types">The types that it knows; null for those of this library.</param>
-    /// <param name="environment">Its clock and randomness; null for the system's.</param>
+    /// <summary>Starts a peer. Its key is read from the journal, or generated and stored there, unless the environment supplies a key.</summary>
+    /// <param name="journal">The store. The peer uses it exclusively, and disposes of it.</param>
+    /// <param name="connect">Opens a connection to an address.</param>
+    /// <param name="verify">Verifies signatures in batches before validation; null to verify each signature during validation.</param>
+    /// <param name="types">The known data types; null for the built-in types.</param>
+    /// <param name="environment">The clock, the randomness and the limits; null for the defaults.</param>
     public LoopPeer(
         IJournal journal,
         Connect connect,
@@ -68,66 +93,67 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (!environment.IsAlone) BeginToKeep();
         _objects.Refused += why => _connections.Rest(why);
         if (environment.IsAlone) return;
-        if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;   // it chooses the key that signs, also for a write that comes first
+        // Create the login client now, because it chooses the signing key, and a write may precede the login.
+        if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;
         Names.DialKept();
         Loop.Post(_objects.OpenOwed);
         if (!environment.IsStepped) Device.Begin(isOnline: true, _closed.Token);
     }
 
-    /// <summary>Names, joins and background work.</summary>
+    /// <summary>Manages local names, joins objects, and runs the background work.</summary>
     public Device Device { get; }
 
     public EventLoop Loop { get; }
 
     public IJournal Journal { get; }
 
-    /// <summary>Upkeep of private objects that are not open, and the ends of links.</summary>
+    /// <summary>Maintains the keys of private objects that are not open, and ends their expired invitations.</summary>
     public KeyMaintenance Owed => Device.Owed;
 
-    /// <summary>The types that it knows.</summary>
+    /// <summary>The data types that this peer knows.</summary>
     public TypeRegistry Types { get; }
 
-    /// <summary>Transfers of attachments with its peers.</summary>
+    /// <summary>Transfers attachments to and from the connected peers.</summary>
     public IAttachmentPeers AttachmentPeers { get; }
 
-    /// <summary>A page's rules for names, and the peers that it keeps.</summary>
+    /// <summary>The local names of a page's objects, and the stored addresses of its peers.</summary>
     public LoopNames Names { get; }
 
-    /// <summary>Its side of an app's login. On the event loop.</summary>
+    /// <summary>The client for the login at an app's server, created on first use. Use it on the event loop.</summary>
     public LoginClient Login => _login ??= new(_objects, _connections, Device);
 
-    /// <summary>The version that each page wrote last in a text or list, by the page's name, the latest at the end.</summary>
+    /// <summary>The version that each page last wrote in a text or list, keyed by the id that the page chose. The most recent writer is last.</summary>
     public OrderedDictionary<string, Position> WrittenByPages { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Who signs what is written here.</summary>
+    /// <summary>The key of this peer, which signs its writes.</summary>
     public SecretKey Identity { get; }
 
     /// <summary>Called before each read and write of an object, in the caller's context. It throws to refuse the call.</summary>
     public Action? CheckCaller { get; init; }
 
-    /// <summary>A connection has opened or ended. Called on the event loop.</summary>
+    /// <summary>Raised on the event loop when a connection has opened or closed, or its status has changed.</summary>
     public event Action? PeersChanged;
 
-    /// <summary>Something that whoever looks for a fault may want to see. Called on the event loop.</summary>
+    /// <summary>Raised with a diagnostic message, such as the error of a background task. Usually raised on the event loop.</summary>
     public event Action<string>? Noted;
 
-    /// <summary>What the journal has of each object. On the event loop.</summary>
+    /// <summary>A summary of each stored object. Read it on the event loop.</summary>
     public IReadOnlyList<ObjectSummary> Objects
     {
         get
         {
-            _objects.Commit();   // what was written before is to be seen
+            _objects.Commit();   // Commit first, so that the result includes earlier writes.
             return Journal.Objects;
         }
     }
 
-    /// <summary>What is open of them. On the event loop.</summary>
+    /// <summary>The objects that are open in memory. Use them on the event loop.</summary>
     public LoopObjects Replicas => _objects;
 
-    /// <summary>Keeps the list of your private objects complete.</summary>
+    /// <summary>Keeps the index of the user's private objects up to date.</summary>
     public PrivateIndexSync Keeper => Device.Keeper;
 
-    /// <summary>The refusal of an invitation that would lead nowhere; null for the words of a page.</summary>
+    /// <summary>The error message for an invitation that names no reachable peer; null for the default message, which is written for pages.</summary>
     public string? WhyNobody { get; init; }
 
     /// <summary>Cancelled when the disposal begins.</summary>
@@ -139,7 +165,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <inheritdoc/>
     public TimeProvider Time => Loop.Time;
 
-    /// <summary>Stops: what was acknowledged is stored, connections are closed.</summary>
+    /// <summary>Stops the peer: closes the connections, commits pending writes, fails waiting calls, and disposes of the journal.</summary>
     public async ValueTask DisposeAsync()
     {
         _closed.Cancel();
@@ -147,7 +173,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (!_objects.AreAlone) SetOnline(false);
         Loop.End(() =>
         {
-            if (!_objects.AreAlone) SetOnline(false);   // a sync on another thread may have gone online again
+            if (!_objects.AreAlone) SetOnline(false);   // A sync on another thread may have gone online again.
             _objects.Commit();
             _calls.End();
             _objects.End(CallRunner.StoreClosed);
@@ -158,14 +184,14 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     // Connections
 
-    /// <summary>Its connections. On the event loop.</summary>
+    /// <summary>The current sessions, including those that are still in their handshake. Read them on the event loop.</summary>
     public IReadOnlyList<Session> Sessions => _connections.Sessions;
 
-    /// <summary>How the peers stand that it stays connected to.</summary>
+    /// <summary>The connection state of each peer that this peer stays connected to.</summary>
     public IReadOnlyList<PeerState> Peers => _connections.States;
 
-    /// <summary>Connected peers that take part in an object.</summary>
-    /// <remarks>Peers that are being dialled are waited for. A relay that hears of the object only now has a moment to fetch it.</remarks>
+    /// <summary>Returns the addresses of the connected peers that sync an object.</summary>
+    /// <remarks>It waits for peers that are being dialled. It also gives a relay a few seconds to fetch an object that is new to the relay.</remarks>
     public async Task<IReadOnlyList<PeerAddress>> WhoHasAsync(ContentHash id)
     {
         IReadOnlyList<PeerAddress> found = [];
@@ -185,7 +211,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    /// <summary>The addresses at which others can call it, once it is known whether they get through.</summary>
+    /// <summary>Returns this peer's addresses at blind relays, after waiting until each address is known to be reachable or not.</summary>
     public async Task<IReadOnlyList<BlindRelayState>> DoorsAsync()
     {
         for (bool areOpening = false; ; await Task.Delay(RelayWithin / 50).ConfigureAwait(false))
@@ -195,26 +221,26 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    /// <summary>Stands by at a relay from now on, which passes callers on.</summary>
+    /// <summary>Registers at a blind relay and stays connected to it, so that other peers can reach this peer through the relay.</summary>
     public void StandBy(PeerAddress relay) => Now(() => _doors.Add(relay));
 
     public void AddPeer(PeerAddress address) => Now(() => _connections.Add(address));
 
     public void RemovePeer(PeerAddress address) => Now(() => _connections.Remove(address));
 
-    /// <summary>Takes a connection that somebody else has made.</summary>
+    /// <summary>Starts a session on a connection that the caller has opened.</summary>
     /// <param name="frames">The connection.</param>
-    /// <param name="dialled">Who must be there, for the side that begins; null for the other.</param>
+    /// <param name="dialled">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>
     public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() => _connections.Take(frames, new(dialled)));
 
-    /// <summary>Cuts all connections off, or makes them again.</summary>
+    /// <summary>Goes offline, which closes all connections, or goes online, which dials the peers again.</summary>
     public void SetOnline(bool isOnline) => Now(() =>
     {
         _connections.SetOnline(isOnline);
         _doors.FollowOnline();
     });
 
-    /// <summary>The network may be back.</summary>
+    /// <summary>Dials without waiting for the back-off. Call it when the network may be available again.</summary>
     public void DialNow() => Now(() =>
     {
         _connections.DialNow();
@@ -224,9 +250,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     // Objects
 
     /// <summary>Creates an object of any known type from its create payload.</summary>
-    /// <param name="createPayload">The payload.</param>
-    /// <param name="rules">Rule set that it is to follow, if it is of one of the original's types; null for the one that is assumed.</param>
-    /// <param name="isPrivate">Whether only members are to read it.</param>
+    /// <param name="createPayload">The payload of the create entry.</param>
+    /// <param name="rules">The rule set for a data type of the TypeScript version; null for the default.</param>
+    /// <param name="isPrivate">Whether the object is end-to-end encrypted, so that only members can read it.</param>
     public async Task<ObjectHandle> CreateAsync(Literal.Map createPayload, RuleSet? rules = null, bool isPrivate = false)
     {
         string typeId = createPayload.Text("type") ?? "";
@@ -241,22 +267,22 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         return new(this, create.Hash) { TypeId = typeId };
     }
 
-    /// <summary>A handle of an object that may not be here yet: it is looked for from now on.</summary>
+    /// <summary>Returns a handle for an object. If the object is not stored yet, it is requested from peers from now on.</summary>
     public async Task<ObjectHandle> FollowAsync(ContentHash id)
     {
         object status = await Loop.GetAsync(() => _objects.Follow(id).Machine.Status).ConfigureAwait(false);
         return new(this, id) { Followed = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
-    /// <summary>Takes a part of an object and keeps it up, as a node does: see docs/partial-sync.md.</summary>
-    /// <exception cref="HhsException">The whole object is here.</exception>
+    /// <summary>Requests a partial copy of an object, and keeps the copy in sync. Source: docs/partial-sync.md.</summary>
+    /// <exception cref="HhsException">A full copy is already stored, or is being fetched.</exception>
     public async Task<ObjectHandle> TakePartAsync(ContentHash id, PartTerms terms)
     {
         var why = await Loop.GetAsync(() => _objects.Take(id, terms)).ConfigureAwait(false);
         return why is { } refused ? throw new HhsException(refused) : await FollowAsync(id).ConfigureAwait(false);
     }
 
-    /// <summary>Offers an object to these peers alone, and to those by whose invitation it was joined; null: to everyone.</summary>
+    /// <summary>Sets the allow list of an object to the given peers and the peers that invited this device. Null allows all peers.</summary>
     public Task OfferAsync(ContentHash id, IReadOnlyCollection<KeyId>? to) => Loop.DoAsync(() =>
     {
         _objects.Audiences.Set(id, to);
@@ -270,7 +296,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public Task DeleteAsync(ContentHash id) => Loop.DoAsync(() =>
     {
         if (_objects.Drop(id) is { } why) throw new HhsException(why);
-        _connections.Offer(id);   // it is not here any more: sessions leave it
+        _connections.Offer(id);   // The sessions see that the object is gone, and leave its topic.
     });
 
     /// <inheritdoc/>
@@ -278,18 +304,20 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     // Reads and writes
 
-    /// <summary>Does something on the event loop, and answers when all is stored that it has written or seen.</summary>
+    /// <summary>Runs a function on the event loop, and completes when all entries that the function wrote or read are stored.</summary>
     /// <remarks>
-    /// Whatever it asks of objects is answered at once, from memory, unless it has to wait for others. So things are done in the order in which they are asked
-    /// for, each sees what those before have written, and one commit is enough for many.
+    /// Inside the function, objects answer at once from memory, unless a request has to wait for other peers or objects.
+    /// So calls run in the order in which they were made, each call sees the writes of earlier calls, and many calls share one commit.
     /// </remarks>
     public Task<T> InOneGoAsync<T>(Func<Task<T>> work) => InOneGoAsync(work, null);
 
-    /// <summary>The same for a page, whose writes have its own name and times: pages of one site share a peer.</summary>
+    /// <summary>
+    /// Runs a function like the other overload, with a page's own author name and time settings, because the pages of one site share a peer.
+    /// </summary>
     public Task<T> InOneGoAsync<T>(Func<Task<T>> work, StampSettings? stamps) => _calls.RunAsync(work, stamps);
 
-    /// <summary>Stores what was written by now, for what builds on it and is kept elsewhere.</summary>
-    /// <exception cref="HhsException">It could not be stored.</exception>
+    /// <summary>Commits all pending writes. Call it before storing something elsewhere that depends on those writes.</summary>
+    /// <exception cref="HhsException">The store refused the commit.</exception>
     public Task StoreAsync() => Loop.DoAsync(() =>
     {
         if (_objects.Commit() is { } why) throw new HhsException(why);
@@ -322,7 +350,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         using var ending = _calls.Ended.Register(() => reader.Changes.Writer.TryComplete(_calls.ClosedError()));
         await Loop.DoAsync(() =>
         {
-            _objects.Commit();   // what was written before is no change any more
+            _objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
             if (_objects.Find(id) is { } found) found.Say(new ObjectProtocol.Subscribe(delta), reader);
             else reader.Changes.Writer.TryComplete(new ObjectNotHereException(id));
         }).ConfigureAwait(false);
@@ -336,16 +364,19 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    /// <summary>Those of some entries that were written here since the peer started. Most are not signed, so nobody else can tell.</summary>
+    /// <summary>Returns the given entries that this peer has recently written, since it started.</summary>
+    /// <remarks>Most entries are not signed, so the entries themselves do not show their author.</remarks>
     public Task<IReadOnlySet<ContentHash>> WrittenHereAsync(IEnumerable<ContentHash> entries) =>
         Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.Written.Contains).ToHashSet());
 
     // Attachments. Source: docs/attachments.md, docs/attachments-storage.md.
 
-    /// <summary>The keeper of attachments.</summary>
+    /// <summary>Fetches, offers and deletes attachments in the background.</summary>
     public AttachmentKeeper Kept => Device.Kept;
 
-    /// <summary>Adds attachments. Call it outside <see cref="InOneGoAsync{T}(Func{Task{T}})"/>, which would keep all pieces for one commit.</summary>
+    /// <summary>
+    /// Adds attachments. Use it outside <see cref="InOneGoAsync{T}(Func{Task{T}})"/>, which would hold all pieces in memory for one commit.
+    /// </summary>
     public AttachmentWriter AttachmentWriter => field ??= new(this, _objects.Random);
 
     public AttachmentReader AttachmentReader => field ??= new(this);
@@ -360,10 +391,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     // Presence
 
-    /// <summary>The presence of each page that listens to it, by the page's first session. On the event loop.</summary>
+    /// <summary>The presence of each listening page, keyed by the id of the page's first presence session. Use it on the event loop.</summary>
     public Dictionary<string, ObjectPresence> PresenceOfPages => field ??= new(StringComparer.Ordinal);
 
-    // Each page says its own.
+    // The peer has no name of its own, because each page sets its own name.
     string? IPresenceHost.OwnName => null;
 
     CancellationToken[] IPresenceHost.PresenceEnds => [_closed.Token];
@@ -386,21 +417,23 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     Task<bool> IPersonHost.IsConnectedAsync() => Loop.GetAsync(() => Sessions.Count > 0);
 
-    // What is looked for comes when it comes, as long as the page is open.
+    // There is nothing to do, because this peer keeps requesting an object for as long as it runs.
     void IPersonHost.Unfollow(ContentHash id)
     {
     }
 
     Task IPersonHost.TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => InOneGoAsync(() =>
     {
-        _objects.Follow(id).Say(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());   // the asker looks at what has come
-        // Whoever asks next is answered from what is stored.
+        // The response is ignored, because the caller checks the object afterwards.
+        _objects.Follow(id).Say(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());
+        // Commit now, so that the caller's next request sees these entries as stored.
         return _objects.Commit() is { } why ? throw new HhsException(why) : Task.FromResult(true);
     });
 
     Task IPersonHost.NameAsync(string name, ContentHash id) => Device.MoveNameAsync(name, id);
 
-    // A page has WebSockets and nothing else. Its own invitation comes back to a page whose address has it.
+    // Only WebSocket addresses are dialled, because a page has no other transport.
+    // This peer's own address is skipped, because a page can find its own invitation in its URL.
     void IPersonHost.Dial(ObjectInvitation invitation)
     {
         foreach (var inviter in ObjectInvitations.PeersOf(invitation))
@@ -410,7 +443,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    // A page keeps its peers by itself, and one that it has disconnected stays so.
+    // Inviters are dialled only for a new object. Their addresses are stored then, and a peer that the page has disconnected must stay disconnected.
     void IDeviceHost.DialInviters(ObjectInvitation invitation, bool isNew)
     {
         if (!isNew) return;
@@ -418,7 +451,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         ((IPersonHost)this).Dial(invitation);
     }
 
-    // After the end, the loop refuses what it is given.
+    // No check is needed, because the event loop refuses all work after it has ended.
     void IDeviceHost.ThrowIfStopped()
     {
     }
@@ -433,14 +466,14 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
         var made = await CreateAsync(create(SystemRandom.NewSeed()), rules, isPrivate).ConfigureAwait(false);
-        await StoreAsync().ConfigureAwait(false);   // or a crash could leave the name alone
+        await StoreAsync().ConfigureAwait(false);   // Store the object first, so that a crash cannot leave a name without an object.
         return made;
     }
 
     Task<ObjectHandle> IDeviceHost.FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel) =>
         part is null ? FollowAsync(id) : TakePartAsync(id, part);
 
-    // The connected peers that have the object, and the page's own addresses at blind relays.
+    // An invitation names the connected peers that have the object, and this peer's own addresses at blind relays.
     async Task<ObjectSources> IDeviceHost.SourcesAsync(ContentHash id, CancellationToken cancel)
     {
         var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);

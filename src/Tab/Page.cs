@@ -16,21 +16,21 @@ using Hhs.Peer.Store;
 
 namespace Hhs.Tab;
 
-/// <summary>Interface between the worker's script and the peer: all as JSON.</summary>
+/// <summary>The interface between the worker's JavaScript and the peer. Arguments and results of calls are passed as JSON.</summary>
 internal static partial class Page
 {
     private static readonly Dictionary<int, CancellationTokenSource> Listening = [];
     private static FileJournal? _store;
     private static LoopPeer? _peer;
 
-    /// <summary>Reads the store's file. Without this call all is gone with the page.</summary>
-    /// <returns>Whether a key file for the recovery phrase is to be made.</returns>
+    /// <summary>Loads the store from its files. Without this call, the peer uses memory only, and loses its data when the page closes.</summary>
+    /// <returns>Whether the script must create a key file for the recovery phrase.</returns>
     [JSExport]
     internal static bool Load() => new PersonSetting(_store = new(WorkerFile.Records, WorkerFile.Pieces, SpareBytes)).NeedsKey;
 
     /// <summary>Starts the peer.</summary>
-    /// <param name="hasKeyFile">Whether the key file could be read, or made.</param>
-    /// <returns>The names of the calls that can be repeated, with blanks between.</returns>
+    /// <param name="hasKeyFile">Whether the script could read or create the key file.</param>
+    /// <returns>The names of the idempotent calls, separated by spaces.</returns>
     [JSExport]
     internal static string Open(bool hasKeyFile)
     {
@@ -44,27 +44,29 @@ internal static partial class Page
         return string.Join(' ', CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name));
     }
 
-    /// <summary>Does what the page asks for; answers JSON behind a '+', or why not behind a '-'.</summary>
+    /// <summary>Runs a call from the page. Returns '+' followed by the JSON result, or '-' followed by an error code and a message.</summary>
     [JSExport]
     internal static Task<string> Call(string name, string arguments) => AnswerAsync(() => CallTable.DoAsync(_peer!, name, Read(arguments)));
 
-    /// <summary>Tells of each change in an object under a number, until <see cref="Ignore"/>.</summary>
+    /// <summary>
+    /// Starts a listener for the changes of an object, or an attachment transfer. Its messages carry the given number, until <see cref="Ignore"/>.
+    /// </summary>
     [JSExport]
     internal static void Listen(int number, string arguments)
     {
         var end = new CancellationTokenSource();
         Listening[number] = end;
-        _peer!.Loop.Post(() => _ = ListenAsync(number, arguments, end.Token));   // after what was asked for before
+        _peer!.Loop.Post(() => _ = ListenAsync(number, arguments, end.Token));   // Post it, so that it starts after all earlier calls.
     }
 
-    /// <summary>Ends what <see cref="Listen"/> began.</summary>
+    /// <summary>Cancels the listener or transfer that <see cref="Listen"/> started.</summary>
     [JSExport]
     internal static void Ignore(int number)
     {
         if (Listening.Remove(number, out var end)) end.Cancel();
     }
 
-    /// <summary>Stores what is under way, and closes the store.</summary>
+    /// <summary>Commits pending writes, and closes the store.</summary>
     [JSExport]
     internal static async Task Close()
     {
@@ -72,13 +74,13 @@ internal static partial class Page
         _peer = null;
     }
 
-    /// <summary>Takes a connection to another peer in the page.</summary>
-    /// <param name="port">Its number.</param>
-    /// <param name="dialled">The key id that must be there, for the side that begins; empty for the other.</param>
+    /// <summary>Starts a session with another peer in the same page, over a message port.</summary>
+    /// <param name="port">The number of the port.</param>
+    /// <param name="dialled">The expected key id of the other peer if this side starts the handshake; empty if this side responds.</param>
     [JSExport]
     internal static void Connect(int port, string dialled) => _peer!.Take(new PortFrames(port), KeyId.TryParse(dialled, out var key) ? key : null);
 
-    /// <summary>A frame has come from another peer in the page; none: it has gone.</summary>
+    /// <summary>Delivers a frame from a WebSocket or a message port. Null means that the connection has closed.</summary>
     [JSExport]
     internal static void Arrived(int port, byte[]? frame) => PortFrames.Arrived(port, frame);
 
@@ -90,14 +92,14 @@ internal static partial class Page
 
     // The script of the worker holds the Blob of each attachment transfer, under the number of its listener.
 
-    /// <summary>Done after the worker has heard the messages that wait.</summary>
+    /// <summary>Appends bytes to the Blob of a download. The task completes after the worker has handled its waiting messages.</summary>
     [JSImport("collect", "blobs")] private static partial Task Collect(int number, byte[] bytes);
 
     [JSImport("finish", "blobs")] private static partial void Finish(int number, string answer);
 
     [JSImport("size", "blobs")] private static partial double SizeOf(int number);
 
-    /// <summary>Empty once the bytes are written, or why not.</summary>
+    /// <summary>Reads bytes of the Blob into the buffer. Returns an error message, or an empty string on success.</summary>
     [JSImport("read", "blobs")]
     private static partial Task<string> ReadBlob(int number, double at, [JSMarshalAs<JSType.MemoryView>] ArraySegment<byte> to);
 
@@ -160,7 +162,7 @@ internal static partial class Page
     private static string Write(Literal literal) => Encoding.UTF8.GetString(CanonicalJson.InScratch(literal, CanonicalJson.Form.Stored));
 
     private const int PeersChanged = 0;
-    private const long SpareBytes = 2 << 20;   // of the browser's quota: attachments leave so much to lists
+    private const long SpareBytes = 2 << 20;   // Attachments leave this much of the browser's quota free for other objects.
 
     private sealed class BlobStream(int number) : Stream
     {

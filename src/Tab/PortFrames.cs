@@ -6,10 +6,10 @@ using Hhs.Peer.Sessions;
 
 namespace Hhs.Tab;
 
-/// <summary>A connection that the browser has made: a WebSocket, or a port to another peer in the same page.</summary>
+/// <summary>A connection that the browser provides: a WebSocket, or a message port to another peer in the same page.</summary>
 /// <remarks>
-/// A browser reads from a socket whether the tab keeps up or not. Beyond 64 MiB unread the connection ends; what has come is judged, and the next one goes
-/// on from there.
+/// A browser reads from a socket even if the peer cannot keep up. So the connection is closed when more than 64 MiB are unread.
+/// The frames that have arrived are still processed, and the next connection continues from there.
 /// </remarks>
 internal sealed partial class PortFrames : IFrames
 {
@@ -20,14 +20,14 @@ internal sealed partial class PortFrames : IFrames
     private readonly Channel<byte[]> _arrived = Channel.CreateUnbounded<byte[]>();
     private long _unread;
 
-    /// <summary>Dials an address.</summary>
-    /// <exception cref="IOException">Nobody answers there, or not to this page.</exception>
+    /// <summary>Opens a WebSocket connection.</summary>
+    /// <exception cref="IOException">The address cannot be reached, or refuses this page.</exception>
     public static async Task<IFrames> ConnectAsync(Uri address)
     {
         int port = NewNumber();
         var made = new PortFrames(port);
         string trouble;
-        // Browsers wait for minutes, and make no second connection to a place meanwhile.
+        // A timeout is needed, because browsers wait for minutes, and open no second connection to the same host meanwhile.
         using (new Timer(_ => Hang(port, isTimedOut: true), null, DialFor, Timeout.InfiniteTimeSpan))
             trouble = await Dial(port, address.OriginalString).ConfigureAwait(false);
         if (trouble.Length == 0) return made;
@@ -51,7 +51,7 @@ internal sealed partial class PortFrames : IFrames
             return;
         }
         its._arrived.Writer.TryWrite(frame);
-        // A browser reads on, whether we keep up or not. What has come is judged all the same, and the next connection goes on from there.
+        // A browser has no back-pressure for receiving, so close the connection to limit the memory. The buffered frames are still processed.
         if (Interlocked.Add(ref its._unread, frame.Length) > UnreadBytesMax) its.Close("more has come than can be judged");
     }
 
@@ -77,12 +77,12 @@ internal sealed partial class PortFrames : IFrames
 
     [JSImport("next", "ports")] private static partial int NewNumber();
 
-    /// <summary>Empty once it is open, or why not.</summary>
+    /// <summary>Opens a WebSocket. Returns an error message, or an empty string once the socket is open.</summary>
     [JSImport("dial", "ports")] private static partial Task<string> Dial(int port, string address);
 
     [JSImport("send", "ports")] private static partial void Send(int port, byte[] frame);
 
-    /// <summary>Bytes that wait to leave; none of a connection that has ended.</summary>
+    /// <summary>Returns the number of bytes that wait to be sent; 0 for a closed connection.</summary>
     [JSImport("unsent", "ports")] private static partial double Unsent(int port);
 
     [JSImport("hang", "ports")] private static partial void Hang(int port, bool isTimedOut);

@@ -4,6 +4,6 @@ internal static class Program
 {
     private static void Main()
     {
-        // The worker calls what Page exports.
+        // There is nothing to do, because the worker calls the methods that Page exports.
     }
 }

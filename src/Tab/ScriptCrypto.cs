@@ -4,12 +4,15 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Tab;
 
-/// <summary>Hashing, and encryption of long inputs, in JavaScript (noble.js). WebCrypto has no ChaCha20, and hashes only asynchronously.</summary>
+/// <summary>
+/// Hashes, and encrypts long inputs, with JavaScript (noble.js). WebCrypto is not used, because it lacks ChaCha20 and hashes only asynchronously.
+/// </summary>
 internal sealed partial class ScriptCrypto : HostCrypto
 {
     public override unsafe void Hash(ReadOnlySpan<byte> bytes, Span<byte> digest)
     {
-        fixed (byte* from = bytes, to = digest) Sha256((nint)from, bytes.Length, (nint)to);   // addresses: an entry takes three hashes, and views allocate
+        // Pass addresses, because each entry needs three hashes, and memory views allocate.
+        fixed (byte* from = bytes, to = digest) Sha256((nint)from, bytes.Length, (nint)to);
     }
 
     public override void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box) =>
@@ -18,7 +21,7 @@ internal sealed partial class ScriptCrypto : HostCrypto
     public override bool TryOpen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message) =>
         Decrypt(View(key), View(nonce), View(box), message);
 
-    // Only a writable span can be passed. The script copies it, and writes nothing.
+    // JavaScript interop accepts only a writable span. The script copies the span and does not write to it.
     private static Span<byte> View(ReadOnlySpan<byte> bytes) => MemoryMarshal.CreateSpan(ref MemoryMarshal.GetReference(bytes), bytes.Length);
 
     [JSImport("hashAt", "crypto")] private static partial void Sha256(nint bytes, int length, nint digest);

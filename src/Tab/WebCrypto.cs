@@ -3,8 +3,8 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Tab;
 
-/// <summary>Ed25519 by the browser, where it has that: several times faster than code that runs in it, many signatures at a time.</summary>
-/// <remarks>It accepts no signature that the exact check refuses; what it refuses is judged by that.</remarks>
+/// <summary>Verifies Ed25519 signatures in batches with the browser's WebCrypto, which is several times faster than the managed code.</summary>
+/// <remarks>It accepts no signature that the exact managed check refuses. Signatures that it does not accept are checked again by the managed code.</remarks>
 internal static partial class WebCrypto
 {
     public static async Task<IReadOnlyList<SignatureClaim>> VerifyAsync(IReadOnlyList<SignatureClaim> claims)
@@ -28,7 +28,8 @@ internal static partial class WebCrypto
         return [.. asked.Where((_, i) => i < verdicts.Length && verdicts[i] == '1')];
     }
 
-    /// <summary>One '1' or '0' a signature; keys, signatures and messages lie one after another. Empty where the browser cannot.</summary>
+    /// <summary>Returns '1' for each valid signature and '0' for each other signature, or an empty string if the browser lacks Ed25519.</summary>
+    /// <remarks>The keys, the signatures and the messages are each concatenated into one array.</remarks>
     [JSImport("verify", "crypto")]
     private static partial Task<string> VerifyAsync(byte[] keys, byte[] signatures, byte[] messages, int[] lengths);
 }

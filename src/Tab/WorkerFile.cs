@@ -3,14 +3,14 @@ using Hhs.Peer.Store;
 
 namespace Hhs.Tab;
 
-/// <summary>A file that this worker has open, in the browser's own file system for this site (OPFS).</summary>
-/// <param name="number">Its number in the worker's script.</param>
+/// <summary>A store file that the worker has opened in the browser's origin private file system (OPFS).</summary>
+/// <param name="number">The number of the file in the worker's script.</param>
 internal sealed partial class WorkerFile(int number) : IStoreFile
 {
-    /// <summary>NAME.hhs.</summary>
+    /// <summary>The file of records, NAME.hhs.</summary>
     public static WorkerFile Records => new(0);
 
-    /// <summary>NAME.pieces.</summary>
+    /// <summary>The file of attachment pieces, NAME.pieces.</summary>
     public static WorkerFile Pieces => new(1);
 
     public long Length => (long)Size(number);
@@ -23,7 +23,7 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
 
     public void Dispose() => Close(number);
 
-    // Empty, or why not: an exception of JavaScript has lost its name when it arrives here.
+    // The script returns an error message, or an empty string on success, because a JavaScript exception would lose its name on the way to C#.
     private static void Guard(string trouble)
     {
         if (trouble.Length > 0) throw new IOException(trouble);

@@ -3,8 +3,11 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Tab;
 
-/// <summary>The second half of a recovery phrase, in a file beside the store's (OPFS).</summary>
-/// <remarks>A browser opens no file at once. So the worker's script has made and read it beforehand, and holds an answer back until it is erased.</remarks>
+/// <summary>The key file next to the store in the browser's file system (OPFS), which holds the second half of the recovery phrase.</summary>
+/// <remarks>
+/// A browser cannot open a file synchronously. So the worker's script creates and reads the file in advance.
+/// After an erase, the script holds the response back until the file is erased.
+/// </remarks>
 internal sealed partial class WorkerKey : IKeyFile
 {
     public string Name => "NAME.key";

@@ -6,20 +6,20 @@ internal sealed class AppWarnings(Action<string> callback)
     private readonly Lock _lock = new();
     private Task _last = Task.CompletedTask;
 
-    /// <summary>Calls the callback on this thread.</summary>
+    /// <summary>Invokes the callback on the current thread. If the callback throws, the warning is written to standard error.</summary>
     public void Send(string warning)
     {
         try
         {
             callback(warning);
         }
-        catch (Exception failure)   // the app's own callback can throw anything
+        catch (Exception failure)   // The app's callback can throw any exception.
         {
             Console.Error.WriteLine($"{warning} (HhsPeer.Warn has failed: {failure.Message})");
         }
     }
 
-    /// <summary>Calls the callback on the thread pool, after the warnings that were posted before.</summary>
+    /// <summary>Invokes the callback on the thread pool, after all warnings that were posted earlier.</summary>
     public void Post(string warning)
     {
         lock (_lock) _last = _last.ContinueWith(_ => Send(warning), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);

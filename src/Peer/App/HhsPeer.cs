@@ -29,19 +29,38 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Peer;
 
-/// <summary>A whole peer for an app on a desktop or phone: a store in a folder, and sync with relays or your server. Source: docs/devices.md.</summary>
+/// <summary>
+/// A complete peer for a desktop or phone app. It stores data in a folder, and syncs with relays or your server. Source: docs/devices.md.
+/// </summary>
 /// <remarks>
-/// The first call that needs the store opens it, and throws a <see cref="Actors.Journal.JournalException"/> if it cannot. The next call tries again.
-/// A write returns when it is on the disk. Safe for use by many threads.
-/// Calls that are pending at the disposal, and later ones, throw <see cref="ObjectDisposedException"/>.
+/// <para>
+/// Set <see cref="Folder"/>, and choose how to sync with <see cref="Peers"/>, <see cref="Via"/> or <see cref="Server"/>.
+/// Then get collections by name, such as with <see cref="Map"/>, or handles of other data types, such as with <see cref="TextAsync"/>.
+/// Reads and writes use the local copy, so they work offline. A collection of the server needs a connection the first time that it is opened.
+/// </para>
+/// <para>
+/// The first call that needs the store opens it, and throws a <see cref="Actors.Journal.JournalException"/> if that fails.
+/// The next call tries again. Only one peer at a time can use a folder.
+/// A write returns when it is on the disk, so a crash loses no write that has returned.
+/// </para>
+/// <para>
+/// Changes sync in the background while the peer is open. <see cref="Connections"/> and <see cref="SyncStatesAsync"/> report the state,
+/// and <see cref="SyncAsync"/> waits until the sync is complete.
+/// With a server, the store belongs to the first user who logs in, until <see cref="SignOutAsync"/> deletes the store.
+/// </para>
+/// <para>
+/// All members are thread-safe. The peer does its work on an internal event loop, which runs on the thread pool and needs no actor system.
+/// Calls that are pending when the peer is disposed of, and all later calls, throw <see cref="ObjectDisposedException"/>.
+/// </para>
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
 public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 {
     private readonly Lock _lock = new();
-    private readonly ConcurrentDictionary<string, string> _ofServer = new(StringComparer.Ordinal);   // by name: its kind
+    // Maps the name of each collection of the server to its kind, such as "map".
+    private readonly ConcurrentDictionary<string, string> _ofServer = new(StringComparer.Ordinal);
     private Task<LoopPeer>? _opening;
-    private LoopPeer? _opened;   // set before the opening sends its warnings, because Warn may call this peer
+    private LoopPeer? _opened;   // This is set before the warnings about the store are sent, because the Warn callback may call this peer.
     private Task? _closing;
     private Task _erasing = Task.CompletedTask;
     private AppServer? _server;
@@ -49,7 +68,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     // Settings
 
-    /// <summary>The app's own folder for the store; <c>~</c> is the home folder. It has the private key, so keep it out of cloud backups.</summary>
+    /// <summary>
+    /// The folder for the store; <c>~</c> stands for the home folder. The folder contains the private key, so exclude it from cloud backups.
+    /// </summary>
     public required string Folder { get; init; }
 
     /// <summary>Relays and other nodes to stay connected to, each as <c>KEYID@wss://host</c>.</summary>
@@ -58,23 +79,32 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>Blind relays at which other devices can reach this one.</summary>
     public IReadOnlyList<string> Via { get; init; } = [];
 
-    /// <summary>The <c>MapHhs</c> endpoint of your server. Maps, lists, logs and texts that are not private are then the server's.</summary>
+    /// <summary>
+    /// The <c>MapHhs</c> endpoint of your server; null for none. If it is set, maps, lists, logs and texts that are not private belong to the server.
+    /// </summary>
     public Uri? Server { get; init; }
 
-    /// <summary>Returns the user's bearer token for <see cref="Server"/>. It is asked before each connection, and never stored.</summary>
+    /// <summary>
+    /// Returns the user's bearer token for <see cref="Server"/>. The function is called before each connection, and the token is never stored.
+    /// </summary>
     public Func<CancellationToken, Task<string?>>? Token { get; init; }
 
     /// <summary>Whether reads and writes fail after the <see cref="Server"/> answers "not logged in", until the store's user logs in again.</summary>
-    /// <remarks>By default they go on, and sync after that user's next login. They are always refused while the server names another user.</remarks>
+    /// <remarks>
+    /// By default, reads and writes continue, and sync after that user's next login.
+    /// They always fail while the server reports that another user is logged in.
+    /// </remarks>
     public bool RequireLogin { get; init; }
 
-    /// <summary>The name that others see in the history of your changes; null for none.</summary>
+    /// <summary>The author name that other users see in the history of your changes; null for none.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Attachments of up to so many bytes are fetched unasked. 0 spares mobile data.</summary>
+    /// <summary>The size in bytes up to which attachments are downloaded automatically. Set it to 0 to save mobile data.</summary>
     public long FetchMax { get; init; } = new AttachmentSettings().FetchMax;
 
-    /// <summary>Receives warnings, such as that of a damaged store, on any thread. By default they go to standard error.</summary>
+    /// <summary>
+    /// Receives warnings, for example about a damaged store. It may be called on any thread. By default, warnings are written to standard error.
+    /// </summary>
     public Action<string> Warn { get; init; } = Console.Error.WriteLine;
 
     // Identity, connections and features
@@ -85,41 +115,46 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>This device's public key.</summary>
     public PublicKey PublicKey => Opened.Identity.PublicKey;
 
-    /// <summary>The state of each connection that it keeps, with the reason for one that fails.</summary>
+    /// <summary>The state of the connection to each peer and to the server, with the reason if a connection fails.</summary>
     public IReadOnlyList<PeerState> Connections =>
         Opened.Peers is var peers && _server is not null ? _server.WithServer(peers) : peers;
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => LazyInitializer.EnsureInitialized(ref field, () => new(Opened));
 
-    /// <summary>Your devices, and the recovery phrase.</summary>
+    /// <summary>Manages your devices and the recovery phrase.</summary>
     public UserDevices Devices =>
         LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened.Keeper, ThrowIfUnusable));
 
-    /// <summary>Members of your private objects.</summary>
+    /// <summary>Manages the members of your private objects.</summary>
     public PrivateMembers Members =>
         LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened, ThrowIfUnusable));
 
     // Typed collections. Maps, lists and logs return at once and open on first use, because the start of an app cannot wait.
 
-    /// <summary>The map with a name. Its first use opens it, or creates it. Keep it: one map keeps the order of its calls.</summary>
-    /// <param name="name">Its name on this device, or at the <see cref="Server"/>.</param>
-    /// <param name="type">The metadata of a source generator, such as <c>AppJson.Default.Todo</c>.</param>
-    /// <param name="isPrivate">Whether only its members read it. Your other devices find it by the name.</param>
+    /// <summary>Returns the map with the given name. The map is opened or created on its first use.</summary>
+    /// <remarks>Reuse the returned instance, because calls keep their order only within one instance.</remarks>
+    /// <param name="name">The name of the collection on this device, or at the <see cref="Server"/>.</param>
+    /// <param name="type">The source-generated JSON metadata of an item, such as <c>AppJson.Default.Todo</c>.</param>
+    /// <param name="isPrivate">
+    /// Whether the collection is end-to-end encrypted, so that only its members can read it. Your other devices find it by name.
+    /// </param>
     public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
         new ReplicatedMap<T>(name, this, FormatOf(name, "map", type, isPrivate), isPrivate);
 
-    /// <summary>The list with a name.</summary>
+    /// <summary>Returns the list with the given name. The list is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
         new ReplicatedList<T>(name, this, FormatOf(name, "list", type, isPrivate), isPrivate);
 
-    /// <summary>The log with a name.</summary>
+    /// <summary>Returns the log with the given name. The log is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
         new ReplicatedLog<T>(name, this, FormatOf(name, "log", type, isPrivate), isPrivate);
 
-    /// <summary>The space with a name, whose members a class declares. Source: docs/shop.md.</summary>
+    /// <summary>
+    /// Opens or creates the space with the given name. The class <typeparamref name="T"/> declares the objects in the space. Source: docs/shop.md.
+    /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
@@ -130,53 +165,56 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     // Handles of the other data types, named as in HhsNode. Source: docs/types/README.md.
 
-    /// <summary>The text with a name. A new name makes a new object. With a <see cref="Server"/>, a text that is not private is the server's.</summary>
+    /// <summary>Opens or creates the text with the given name. If <see cref="Server"/> is set, a text that is not private belongs to the server.</summary>
     public Task<TextHandle> TextAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         IsOfServer(name, "text", isPrivate)
             ? TypedHandles.NamedAsync<TextHandle>(this, name, TextPayloads.Create, isPrivate, null, cancel)
             : NamedAsync<TextHandle>(name, TextPayloads.Create, isPrivate, cancel);
 
-    /// <summary>The sequence with a name: a list of JSON values.</summary>
+    /// <summary>Opens or creates the sequence with the given name. A sequence is a list of JSON values.</summary>
     public Task<SequenceHandle> SequenceAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         NamedAsync<SequenceHandle>(name, SequencePayloads.Create, isPrivate, cancel);
 
-    /// <summary>The log of JSON values with a name.</summary>
+    /// <summary>Opens or creates the log of JSON values with the given name.</summary>
     public Task<LogHandle> LogAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         NamedAsync<LogHandle>(name, LogPayloads.Create, isPrivate, cancel);
 
-    /// <summary>The counter with a name. A new one begins at <paramref name="initial"/>.</summary>
+    /// <summary>Opens or creates the counter with the given name. A new counter starts at <paramref name="initial"/>.</summary>
     public Task<CounterHandle> CounterAsync(string name, long initial = 0, bool isPrivate = false, CancellationToken cancel = default) =>
         NamedAsync<CounterHandle>(name, seed => CounterPayloads.Create(seed, initial), isPrivate, cancel);
 
-    /// <summary>The register with a name: one JSON value.</summary>
+    /// <summary>Opens or creates the register with the given name. A register holds one JSON value.</summary>
     public Task<RegisterHandle> RegisterAsync(string name, Literal? initial = null, bool isPrivate = false, CancellationToken cancel = default) =>
         NamedAsync<RegisterHandle>(name, seed => RegisterPayloads.Create(seed, initial), isPrivate, cancel);
 
-    /// <summary>The record with a name: named fields.</summary>
+    /// <summary>Opens or creates the record with the given name. A record holds named fields.</summary>
     public Task<RecordHandle> RecordAsync(string name, Literal.Map? initial = null, bool isPrivate = false, CancellationToken cancel = default) =>
         NamedAsync<RecordHandle>(name, seed => RecordPayloads.Create(seed, initial), isPrivate, cancel);
 
-    /// <summary>The set with a name.</summary>
+    /// <summary>Opens or creates the set with the given name.</summary>
     public Task<SetHandle> SetAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         NamedAsync<SetHandle>(name, seed => SetPayloads.Create(new() { Seed = seed }, false), isPrivate, cancel);
 
-    /// <summary>The set with a name from which nothing is ever removed.</summary>
+    /// <summary>Opens or creates the grow-only set with the given name. Elements cannot be removed from such a set.</summary>
     public Task<GrowSetHandle> GrowSetAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         NamedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, []), isPrivate, cancel);
 
-    /// <summary>The space with a name, for transactions. This device is the creator of a new one.</summary>
+    /// <summary>Opens or creates the space with the given name, for transactions. This device is the creator of a new space.</summary>
     public Task<SpaceHandle> SpaceAsync(string name, CancellationToken cancel = default) =>
         NamedAsync<SpaceHandle>(name, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [PublicKey] }), isPrivate: false, cancel);
 
-    /// <summary>Joins the object of an invitation, and returns when it is here. Its id then opens a handle of its type.</summary>
-    /// <exception cref="HhsException">It is no invitation, or it lets nobody in any more.</exception>
+    /// <summary>Joins the object of an invitation, and returns when the object has arrived.</summary>
+    /// <remarks>To get a typed handle, pass the id of the result to <see cref="FollowAsync"/>.</remarks>
+    /// <exception cref="HhsException">The invitation is invalid, or no longer admits new members.</exception>
     public async Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default)
     {
         var device = await DeviceAsync(cancel).ConfigureAwait(false);
         return await device.JoinAndEnterAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>A handle, such as <see cref="TextHandle"/>, of an object that may not be here yet. It is looked for from now on.</summary>
+    /// <summary>
+    /// Returns a handle, such as a <see cref="TextHandle"/>, for an object. If the object is not stored yet, it is requested from peers from now on.
+    /// </summary>
     public async Task<THandle> FollowAsync<THandle>(ContentHash id, CancellationToken cancel = default) where THandle : class
     {
         var peer = await OpenedForUserAsync(cancel).ConfigureAwait(false);
@@ -185,16 +223,19 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes an object from this device, if connected peers show all its changes and attachments. Source: docs/deleting.md.</summary>
-    /// <exception cref="HhsException">This may be the last copy of something.</exception>
+    /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/deleting.md.</summary>
+    /// <exception cref="HhsException">This device may have the only copy of a change or an attachment.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
         await (await DeviceAsync(cancel).ConfigureAwait(false)).DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
 
     // Sync on demand, and the login at the server
 
-    /// <summary>Connects anew, and waits until all changes have come and gone. Call it when the app wakes, or in a background job.</summary>
-    /// <returns>False at the disposal, or on a timeout. After a timeout the sync goes on, and <see cref="Connections"/> has the reason.</returns>
-    /// <remarks>It also waits until your attachments have left. It does not wait for those of others.</remarks>
+    /// <summary>Reconnects, and waits until all changes are sent and received. Call it when the app resumes, or in a background job.</summary>
+    /// <returns>
+    /// True if everything is in sync. False on a timeout, if the peer is disposed of meanwhile, or if there is no server or peer to sync with.
+    /// After a timeout, the sync continues, and <see cref="Connections"/> shows any connection errors.
+    /// </returns>
+    /// <remarks>It also waits until your attachments are uploaded. It does not wait for the attachments of other users.</remarks>
     public async Task<bool> SyncAsync(TimeSpan within, CancellationToken cancel = default)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -213,8 +254,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         }
     }
 
-    /// <summary>The state of a collection's sync with the <see cref="Server"/>, now and after each change.</summary>
-    /// <exception cref="HhsException">The collection is not the server's, or cannot be opened.</exception>
+    /// <summary>Returns the current state of a collection's sync with the <see cref="Server"/>, and then each new state.</summary>
+    /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
     public async IAsyncEnumerable<SyncState> SyncStatesAsync(string name, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var peer = await OpenedAsync(cancel).ConfigureAwait(false);
@@ -222,7 +263,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         await foreach (var state in peer.Login.StatesAsync(id, cancel).ConfigureAwait(false)) yield return state;
     }
 
-    /// <summary>Empties <see cref="SyncState.Rejected"/> of a collection.</summary>
+    /// <summary>Clears the <see cref="SyncState.Rejected"/> list of a collection.</summary>
     public async Task DismissRejectedAsync(string name, CancellationToken cancel = default)
     {
         var peer = await OpenedForUserAsync(cancel).ConfigureAwait(false);
@@ -230,10 +271,10 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         await peer.Loop.DoAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the store with its key, also offline, and disposes of this peer. Make a new one for the next user.</summary>
-    /// <param name="lose">Whether data that may exist only on this device is discarded.</param>
+    /// <summary>Deletes the store and its key, and disposes of this peer. This also works offline. Create a new peer for the next user.</summary>
+    /// <param name="lose">Whether to discard data that may exist only on this device.</param>
     /// <exception cref="HhsException">
-    /// Unless <paramref name="lose"/> is true: writes or files are unsaved, rejected writes are not dismissed, or an object is on this device only.
+    /// <paramref name="lose"/> is false, and writes or files are unsaved, rejected writes are not dismissed, or an object exists only on this device.
     /// </exception>
     public async Task SignOutAsync(bool lose = false)
     {
@@ -247,7 +288,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     // Disposal
 
-    /// <summary>Closes the connections and the store. An app that is killed instead loses no write that has returned.</summary>
+    /// <summary>Closes the connections and the store. If the app is killed without this call, no write that has returned is lost.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_lock) _closing ??= Task.Run(CloseAsync);
@@ -259,13 +300,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     // Internal members
 
-    /// <summary>Connects to other peers than the server. Tests cut them off.</summary>
+    /// <summary>Opens connections to all peers except the server. Tests replace it to simulate network failures.</summary>
     internal Connect Connect { get; init; } = WebSocketFrames.ConnectAsync;
 
-    /// <summary>The store is read into one array, and is up to three times this size while it is written anew.</summary>
+    /// <summary>
+    /// The maximum size of the store in bytes. The store is read into one array, and takes up to three times this size while it is compacted.
+    /// </summary>
     internal long StoreBytesMax { get; init; } = 512 << 20;
 
-    /// <summary>The longest time that opening a collection waits for the server to say who is logged in.</summary>
+    /// <summary>The maximum time that opening a collection waits for the server to report the logged-in user.</summary>
     internal TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     internal LoopPeer Opened => OpenedAsync(default).GetAwaiter().GetResult();
@@ -273,7 +316,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>The names of the server's collections that the app has asked for.</summary>
     internal IEnumerable<string> ServerCollections => _ofServer.Keys;
 
-    // A collection that is here opens without the network.
+    // Opens a collection of the server, and returns its id. A collection that is already stored opens without the network.
     internal async Task<ContentHash> FetchAsync(LoopPeer peer, string name, CancellationToken cancel)
     {
         if (_server is null) throw new HhsException(new(RejectCode.InvalidOperation, "this peer has no Server"));
@@ -305,7 +348,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         return new(IsOfServer(name, kind, isPrivate) ? ItemOptions.ForWeb(type) : type);
     }
 
-    // It is noted, so that SyncAsync fetches it before its first use.
+    // Also registers a collection of the server, so that SyncAsync fetches the collection even before its first use.
     private bool IsOfServer(string name, string kind, bool isPrivate)
     {
         if (LocalNames.WhyNot(Given.NotNull(name)) is { } why) throw new ArgumentException(why, nameof(name));
@@ -327,7 +370,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         return await TypedHandles.NamedAsync<THandle>(device, name, create, isPrivate, null, cancel).ConfigureAwait(false);
     }
 
-    // On another thread: the caller may be a window, and the event loop must not take on its context.
+    // The store is opened on the thread pool, because the caller may be a UI thread, whose synchronization context the event loop must not capture.
     private Task<LoopPeer> OpenedAsync(CancellationToken cancel)
     {
         lock (_lock)
@@ -376,14 +419,14 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         try
         {
             _guard = _server is null ? null : new(store, RequireLogin);
-            _guard?.ExemptCurrentTask();   // the event loop and the background work start here
+            _guard?.ExemptCurrentTask();   // The event loop and the background work start below, and inherit the exemption.
             var peer = new LoopPeer(store, ConnectAsync, environment: environment)
             {
                 WhyNobody = WhyNobody,
                 CheckCaller = () => _guard?.ThrowIfRefused(),
             };
             peer.Noted += warnOfLoop;
-            if (_server is not null) _ = peer.Login;   // made here, before two threads can ask for it
+            if (_server is not null) _ = peer.Login;   // Create the login client now, before two threads can race to create it.
             peers.ForEach(peer.AddPeer);
             relays.ForEach(peer.StandBy);
             _server?.Start(peer, _guard!);
@@ -396,7 +439,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         }
     }
 
-    // Without the wait, another user could write before the server's first answer.
+    // Waits for the server's first answer, because another user could otherwise write to the store before being refused.
     private async Task<LoopPeer> OpenedForUserAsync(CancellationToken cancel)
     {
         var peer = await OpenedAsync(cancel).ConfigureAwait(false);
@@ -415,9 +458,9 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         if (_opened is not null) await _opened.DisposeAsync().ConfigureAwait(false);
         _server?.Dispose();
         if (_server is null || _opened?.Login.IsSignedOut != true) return;
-        // Only here, and so only once: after the disposal, the folder may have the store of the next user.
+        // The files are erased only in this method, which runs once. After the disposal, the folder may hold the store of the next user.
         _erasing = Task.Run(() => new StoreFolder(Folder).Erase());
-        await _erasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // SignOutAsync reports a failure
+        await _erasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // SignOutAsync reports a failure to the app.
     }
 
     private void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_closing is not null, this);

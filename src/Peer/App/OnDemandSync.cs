@@ -27,7 +27,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServer? server
             if (server is not null) served = [.. peer.Login.Opened.Union(app.ServerCollections.Select(Accents.Composed))];
         }).ConfigureAwait(false);
         if (!hasOtherPeers && server is null) return false;
-        // The server is dialled only once its key is known, and an earlier request for it may have failed.
+        // The server is dialled only once its key is known, and an earlier request for the key may have failed.
         if (server is not null && !peer.Login.IsDialling) _ = server.GreetAsync(peer, CancellationToken.None);
         await peer.Keeper.CompleteAsync().ConfigureAwait(false);
         var others = new LocalNames(peer.Journal).All.Where(named => !served.Contains(named.Name)).Select(named => named.Id);
@@ -35,7 +35,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServer? server
         if (!hasOtherPeers) others = [];
         await Task.WhenAll([.. served.Select(name => SyncWithServerAsync(name, cancel)), .. others.Select(id => SyncWithPeersAsync(id, cancel))])
             .ConfigureAwait(false);
-        // Without any object, nothing above has needed a peer.
+        // If there are no objects, the waits above succeed without a connection. So wait for a connection explicitly.
         while (app.Via.Count == 0 && !peer.Peers.Any(one => one.IsConnected)) await Task.Delay(AskAgainAfter / 10, cancel).ConfigureAwait(false);
         return true;
     }
@@ -54,7 +54,8 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServer? server
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined)
             {
-                if (refused.Message.EndsWith(Login.LoginClient.NoAccess, StringComparison.Ordinal)) return;   // else the network may come yet
+                // Retry other refusals, because the network may return.
+                if (refused.Message.EndsWith(Login.LoginClient.NoAccess, StringComparison.Ordinal)) return;
             }
         }
     }
@@ -63,14 +64,14 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServer? server
     {
         try
         {
-            // The check and the request are one step of the loop, or the request could fetch an object again that another thread has just dropped.
+            // The check and the request run in one step of the loop. Otherwise the request could fetch an object that another thread has just deleted.
             if (!await peer.InOneGoAsync(FollowIfKeptAsync).ConfigureAwait(false)) return;
             await new SyncWait(SyncGoal.Both).ForAsync(new(peer, id), cancel).ConfigureAwait(false);
             while ((await peer.Kept.OnlyHereAsync(id, cancel).ConfigureAwait(false)).Count > 0) await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false);
         }
         catch (HhsException) when (!IsKept())
         {
-            // It was dropped during the sync.
+            // The object was deleted during the sync.
         }
 
         bool IsKept() => new LocalNames(peer.Journal).All.Any(named => named.Id == id) || id == peer.Keeper.Home.Id;

@@ -3,7 +3,7 @@ using Hhs.Peer.Store;
 
 namespace Hhs.Peer.App;
 
-/// <summary>A file of the store on a disk. Only its owner can read it, and one process at a time has it.</summary>
+/// <summary>A store file on a local disk. Only its owner can read it, and only one process at a time can open it.</summary>
 internal sealed class StoreFile : IStoreFile
 {
     private readonly FileStream _file;
@@ -33,9 +33,10 @@ internal sealed class StoreFile : IStoreFile
             ThrowIfReplaced();
             RandomAccess.Write(_file.SafeFileHandle, bytes, at);
             if (!IsWriteThrough) FileFlush.Flush(_file);
-            ThrowIfReplaced();   // it may have happened during the write
+            ThrowIfReplaced();   // The file may have been replaced during the write.
         }
-        catch (Exception refused) when (refused is ArgumentOutOfRangeException or UnauthorizedAccessException)   // a limit of file sizes, or a locked phone
+        // These exceptions mean a limit on file sizes, or a locked phone.
+        catch (Exception refused) when (refused is ArgumentOutOfRangeException or UnauthorizedAccessException)
         {
             throw new IOException($"{_file.Name} cannot be written: {refused.Message}", refused);
         }
@@ -49,7 +50,7 @@ internal sealed class StoreFile : IStoreFile
 
     public void Dispose() => _file.Dispose();
 
-    // On Unix, a write to a deleted file succeeds, and is gone at the next start.
+    // On Unix, a write to a deleted file succeeds, but the data is gone at the next start.
     private void ThrowIfReplaced()
     {
         if (FileNumber.Of(_file.Name) == _number) return;

@@ -5,7 +5,7 @@ using Hhs.Peer.Store;
 
 namespace Hhs.Peer.App;
 
-/// <summary>The folder of an app's store. Errors: <see cref="JournalException"/>, with the cause.</summary>
+/// <summary>Opens and erases the store in an app's folder. Opening fails with a <see cref="JournalException"/> that explains the cause.</summary>
 internal sealed class StoreFolder(string given)
 {
     private readonly string _path = Path.GetFullPath(HomeFolder.Resolve(given)
@@ -15,8 +15,9 @@ internal sealed class StoreFolder(string given)
 
     private string Pieces => Path.Join(_path, "attachments.hhs");
 
-    /// <param name="bytesMax">Size beyond which it takes no more changes.</param>
-    /// <param name="warn">Told of damage, which does not keep the store from opening.</param>
+    /// <summary>Opens the store, and creates the folder and its files if they do not exist.</summary>
+    /// <param name="bytesMax">The size in bytes above which the store refuses new entries.</param>
+    /// <param name="warn">Receives warnings about damage. A damaged store still opens.</param>
     public FileJournal Open(long bytesMax, Action<string> warn)
     {
         if (File.Exists(Path.Join(_path, KeyFile.NodeStore)))
@@ -44,7 +45,7 @@ internal sealed class StoreFolder(string given)
         }
     }
 
-    /// <summary>Deletes the files of a closed store. The records go last, since they have the key.</summary>
+    /// <summary>Deletes the files of a closed store. The file of records is deleted last, because it contains the key.</summary>
     public void Erase()
     {
         KeyFile.In(_path)!.Erase();
@@ -53,7 +54,7 @@ internal sealed class StoreFolder(string given)
         FolderFlush.Flush(_path);
     }
 
-    /// <summary>Free bytes of its disk; null where the system does not tell.</summary>
+    /// <summary>Returns the free bytes on the folder's disk; null if the operating system does not report them.</summary>
     public long? FreeBytes()
     {
         try
@@ -68,7 +69,7 @@ internal sealed class StoreFolder(string given)
 
     private string DamageWarning(IReadOnlyList<QuarantinedRecord> quarantine)
     {
-        // A record without an entry can stand for many changes.
+        // A quarantine record without an entry id can stand for many changes.
         string bound = quarantine.Any(record => record.Entry is null) ? "at least " : "";
         return $"{Records} is damaged. Missing changes: {bound}{quarantine.Count}. They come again from a peer that has them.";
     }
@@ -81,9 +82,9 @@ internal sealed class StoreFolder(string given)
         _ => new(JournalFault.Unwritable, $"The folder {_path} cannot be written: {failure.Message}", failure),
     };
 
-    /// <summary>Name of the file of records.</summary>
+    /// <summary>The name of the file that holds the records.</summary>
     public const string RecordsName = "store.hhs";
 
-    private const long SpareBytes = 2 << 20;   // attachments leave so much to lists
+    private const long SpareBytes = 2 << 20;   // Attachments leave this much disk space free for other objects.
     private const int LockedOnLinux = 11, LockedOnApple = 35, LockedOnWindows = unchecked((int)0x80070020);
 }

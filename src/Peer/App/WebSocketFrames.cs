@@ -5,7 +5,7 @@ using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.App;
 
-/// <summary>A WebSocket of .NET as a connection.</summary>
+/// <summary>Adapts a .NET <see cref="WebSocket"/> to <see cref="IFrames"/>.</summary>
 [UnsupportedOSPlatform("browser")]
 internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 {
@@ -13,20 +13,23 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
     private Task _sending = Task.CompletedTask;
     private volatile string? _closeReason;
 
-    /// <exception cref="WebSocketException">Nobody answers there.</exception>
+    /// <summary>Opens a WebSocket connection.</summary>
+    /// <exception cref="WebSocketException">The connection fails.</exception>
     public static Task<IFrames> ConnectAsync(Uri address) => ConnectAsync(address, null);
 
-    /// <summary>Connects as a page of some site.</summary>
+    /// <summary>
+    /// Opens a WebSocket connection. If <paramref name="origin"/> is not null, it is sent as the Origin header, as a browser would send it.
+    /// </summary>
     public static async Task<IFrames> ConnectAsync(Uri address, string? origin)
     {
-        var client = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };   // the session has its own pings
+        var client = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };   // The session sends its own pings.
         if (origin is not null) client.Options.SetRequestHeader("Origin", origin);
         using var patience = new CancellationTokenSource(ConnectWithin);
         await client.ConnectAsync(address, patience.Token).ConfigureAwait(false);
         return new WebSocketFrames(client);
     }
 
-    // A WebSocket takes one message at a time.
+    // The sends are chained, because a WebSocket allows only one send at a time.
     public Task SendAsync(ReadOnlyMemory<byte> frame)
     {
         lock (_closed) return _sending = SendAfterAsync(_sending, frame);
@@ -57,7 +60,7 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
         }
     }
 
-    // Users read these errors, and "Cannot access a disposed object" names no cause.
+    // Errors after the close are replaced by the reason for the close, because users read them, and "Cannot access a disposed object" names no cause.
     private bool IsAfterEnd(Exception failure) => _closeReason is not null || failure is ObjectDisposedException or OperationCanceledException
         or WebSocketException { WebSocketErrorCode: WebSocketError.InvalidState };
 
@@ -68,7 +71,7 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
         {
             if (length == buffer.Length)
             {
-                if (length >= FrameBytesMax) return null;   // no peer of ours sends that
+                if (length >= FrameBytesMax) return null;   // No valid peer sends a frame this large.
                 Array.Resize(ref buffer, 2 * length);
             }
             var part = await socket.ReceiveAsync(buffer.AsMemory(length), _closed.Token).ConfigureAwait(false);
@@ -83,9 +86,9 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
     private async Task CloseAsync(string why)
     {
         _closeReason ??= why;
-        _closed.CancelAfter(CloseWithin);   // a dead connection takes nothing
+        _closed.CancelAfter(CloseWithin);   // A dead connection would never accept the close message.
         string reason = Encoding.ASCII.GetString(Encoding.ASCII.GetBytes(why[..Math.Min(why.Length, ReasonBytesMax)]));
-        await SayAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // the other end may have been faster
+        await SayAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // The other end may have closed first.
         await _closed.CancelAsync().ConfigureAwait(false);
         socket.Dispose();
 

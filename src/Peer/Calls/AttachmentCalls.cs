@@ -10,18 +10,21 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Attachments in a page. Adding and reading are no calls of the table: they take long, tell their progress, and can be cancelled.</summary>
-/// <remarks>Errors: <see cref="HhsException"/>.</remarks>
+/// <summary>Page calls for attachments.</summary>
+/// <remarks>
+/// Adding and reading are not in <see cref="CallTable"/>, because they take long, report progress, and can be cancelled.
+/// Errors are thrown as <see cref="HhsException"/>.
+/// </remarks>
 internal static class AttachmentCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
         [Idempotent("attachment.status", StatusAsync), Idempotent("attachment.fetchMax", SetFetchMax), Idempotent("attachment.free", FreeAsync)];
 
-    /// <summary>Adds a file under the call's <c>name</c> and <c>type</c>; answers its reference.</summary>
+    /// <summary>Adds a file with the call's <c>name</c> and <c>type</c>, and returns the reference to the attachment.</summary>
     /// <param name="call">The arguments.</param>
-    /// <param name="file">The file.</param>
-    /// <param name="tell">Told how much is done, from 0 to 1.</param>
-    /// <param name="cancel">Ends it, and deletes what was stored.</param>
+    /// <param name="file">The contents of the file.</param>
+    /// <param name="tell">Receives the progress, from 0 to 1.</param>
+    /// <param name="cancel">Cancels the operation, and deletes the pieces that were already stored.</param>
     public static async Task<Literal> AddAsync(Call call, Stream file, Action<double> tell, CancellationToken cancel)
     {
         var (name, type) = (call.Text("name"), call.TextOrNothing("type"));
@@ -32,11 +35,11 @@ internal static class AttachmentCalls
         return Literal.Map.Of(("attachment", added.ToLiteral()));
     }
 
-    /// <summary>Reads all of the call's <c>attachment</c>, and waits for what is still coming; answers its safe name and type.</summary>
+    /// <summary>Reads the call's whole <c>attachment</c>, waiting for pieces that have not arrived yet. Returns its safe name and media type.</summary>
     /// <param name="call">The arguments.</param>
-    /// <param name="take">Given the bytes, in order. It must copy them.</param>
-    /// <param name="tell">Told how much is done, from 0 to 1.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <param name="take">Receives the bytes in order. It must copy them, because the buffer is reused.</param>
+    /// <param name="tell">Receives the progress, from 0 to 1.</param>
+    /// <param name="cancel">Cancels the operation.</param>
     public static async Task<Literal> ReadAsync(Call call, Func<Memory<byte>, Task> take, Action<double> tell, CancellationToken cancel)
     {
         var attachment = AttachmentOf(call);
@@ -53,7 +56,7 @@ internal static class AttachmentCalls
         }
         return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));
 
-        // The keeper looks for missing pieces only when a reader comes. A peer's request may find damage later.
+        // The attachment manager checks for missing pieces only when a read starts, but a peer's request can reveal damage later.
         void WantAgain(ContentHash id)
         {
             if (id == attachment.Id) call.Peer.Kept.Want(attachment).Dispose();
@@ -76,7 +79,7 @@ internal static class AttachmentCalls
             }
             catch (JournalException damage) when (damage.Fault == JournalFault.DamagedRecord && done > damagedAt)
             {
-                damagedAt = done;   // the store has let go of the piece, so opening again fetches it
+                damagedAt = done;   // The store has discarded the damaged piece, so opening the attachment again fetches the piece.
             }
         }
     }
@@ -104,7 +107,7 @@ internal static class AttachmentCalls
         ? attachment
         : throw Call.Wrong("attachment", "is no reference to an attachment, as hhs.attach answers it");
 
-    // At most 99 reports, at once and in order. The page reports the end itself.
+    // Reports each new whole percent, synchronously and in order. The page itself reports 100 percent.
     private sealed class Percents(long size, Action<double> tell) : IProgress<long>
     {
         private long _told;
@@ -117,6 +120,6 @@ internal static class AttachmentCalls
         }
     }
 
-    private const int PiecesAtOnce = 2;   // other calls wait while they are judged and stored
+    private const int PiecesAtOnce = 2;   // The batches are small, because other calls wait while pieces are validated and stored.
     private const long BlobBytesMax = 64 << 20;
 }

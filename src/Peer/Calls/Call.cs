@@ -10,13 +10,14 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Arguments of a call of a page.</summary>
-/// <remarks>Errors: <see cref="HhsException"/> for an argument that is missing or makes no sense.</remarks>
+/// <summary>The JSON arguments of one call from a page, with typed accessors.</summary>
+/// <remarks>The accessors throw <see cref="HhsException"/> if an argument is missing or invalid.</remarks>
 internal sealed class Call(LoopPeer peer, Literal.Map arguments)
 {
     public LoopPeer Peer => peer;
 
-    /// <summary>The object that it is about: <c>id</c>, and <c>path</c> for one that is nested in it. With <c>private</c>, an open one is refused.</summary>
+    /// <summary>Returns a handle for the object that the argument <c>id</c> names, or for the nested object at <c>path</c>.</summary>
+    /// <remarks>If the argument <c>private</c> is true, the handle refuses an object that is not encrypted.</remarks>
     public async Task<ObjectHandle> ObjectAsync()
     {
         var handle = await peer.FollowAsync(Id("id")).ConfigureAwait(false);
@@ -25,35 +26,37 @@ internal sealed class Call(LoopPeer peer, Literal.Map arguments)
         return handle;
     }
 
-    /// <summary>The name of a type in pages, or its id if it has none.</summary>
-    /// <remarks>Nothing for a private object that is not read here, as only members know its type.</remarks>
+    /// <summary>Returns the name that pages use for a data type, or the id of the type if it has no name.</summary>
+    /// <remarks>The result is empty for a private object that this device cannot read, because only members know its type.</remarks>
     public string NameOf(string typeId) => typeId == SealedType.Id ? "" : peer.Types.Describe(typeId)?.Name ?? typeId;
 
-    /// <summary>An object, for who goes on with it.</summary>
+    /// <summary>Returns the id, type and name of an object, which a page needs for further calls.</summary>
     public Literal Tell(ObjectHandle handle, string? name = null) =>
         Literal.Map.Of(("id", Told.Of(handle.Id)), ("type", NameOf(handle.TypeId)), ("name", Told.OrNothing(name)));
 
-    /// <summary>The object at the version that the call names: a write there overrides nothing that came later.</summary>
+    /// <summary>
+    /// Returns a handle at the version in the argument <c>at</c>, if there is one. A write at that version does not override later changes.
+    /// </summary>
     public async Task<ObjectHandle> ShownAsync()
     {
         var handle = await ObjectAsync().ConfigureAwait(false);
         return At is { } shown ? handle.At(shown) : handle;
     }
 
-    /// <summary>Writes an operation at the version that the call names; answers the entry.</summary>
+    /// <summary>Applies a command at the version in the argument <c>at</c>, and returns the id of the new entry.</summary>
     public async Task<Literal> ApplyAsync(IObjectCommand command) =>
         Told.Of(await (await ShownAsync().ConfigureAwait(false)).ApplyAsync(command).ConfigureAwait(false));
 
-    /// <summary>Writes an operation in the words of the object's type; answers the entry.</summary>
+    /// <summary>Applies an operation by its name in the object's data type, such as "append", and returns the id of the new entry.</summary>
     public Task<Literal> DoAsync(string word, params IReadOnlyList<Literal> arguments) => ApplyAsync(new ObjectMessages.Do(word, arguments));
 
-    /// <summary>Asks the object at the version that the call names.</summary>
+    /// <summary>Runs a query on the object, at the version in the argument <c>at</c>.</summary>
     public async Task<T> AskAsync<T>(IObjectQuery query) => await (await ObjectAsync().ConfigureAwait(false)).AskAsync<T>(query, At).ConfigureAwait(false);
 
-    /// <summary>What the object shows, as its type describes it.</summary>
+    /// <summary>Returns the value of the object as plain JSON, in the form that its data type defines.</summary>
     public async Task<Literal> ValueAsync() => Told.OrNothing((await AskAsync<PlainValue>(new ObjectMessages.GetValue()).ConfigureAwait(false)).Value);
 
-    /// <summary>A version of the past; null for all that is known.</summary>
+    /// <summary>The version in the argument <c>at</c>; null for the latest version.</summary>
     public Position? At => Version("at");
 
     public Position? Version(string name) => Has(name) ? Position.Of([.. Texts(name).Select(Parse)]) : null;

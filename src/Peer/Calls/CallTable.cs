@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls of a page, by name.</summary>
+/// <summary>Dispatches the calls from a page by name.</summary>
 internal static class CallTable
 {
     private static readonly Dictionary<string, PageCall> ByName = ((IEnumerable<PageCall>)
@@ -15,11 +15,11 @@ internal static class CallTable
             .. LoginCalls.All])
         .ToDictionary(call => call.Name, StringComparer.Ordinal);
 
-    /// <summary>All calls.</summary>
+    /// <summary>All calls that a page can make.</summary>
     public static IReadOnlyCollection<PageCall> All => ByName.Values;
 
-    /// <summary>Does what is asked for, after all that was asked for before; the answer is <see cref="ItemJson.Null"/> where there is nothing to say.</summary>
-    /// <exception cref="HhsException">It is refused, makes no sense, or there is no such call.</exception>
+    /// <summary>Runs a call after all earlier calls. A call without a result returns <see cref="ItemJson.Null"/>.</summary>
+    /// <exception cref="HhsException">The call is unknown or refused, or its arguments are invalid.</exception>
     public static Task<Literal> DoAsync(LoopPeer peer, string name, Literal.Map arguments) =>
         ByName.TryGetValue(name, out var call) ? peer.InOneGoAsync(() => DoAsync(call, new(peer, arguments)), StampsOf(arguments))
             : throw new HhsException(new(RejectCode.Unsupported, $"there is no call '{Reject.Excerpt(name)}'"));
@@ -40,11 +40,11 @@ internal static class CallTable
     }
 }
 
-/// <summary>One call of a page, by name.</summary>
-/// <param name="Name">As the page sends it.</param>
-/// <param name="DoAsync">Does it, and answers what the page is told.</param>
+/// <summary>The definition of one call that a page can make.</summary>
+/// <param name="Name">The name that the page sends, such as "map.add".</param>
+/// <param name="DoAsync">Runs the call, and returns the result for the page.</param>
 /// <param name="IsIdempotent">
-/// Whether it changes nothing, or the same as before. Such a call is asked again when the tab that had the store has gone without an answer.
+/// Whether repeating the call has no further effect. Such a call is sent again if the tab that owned the store closed before it responded.
 /// </param>
 internal sealed record PageCall(string Name, Func<Call, Task<Literal>> DoAsync, bool IsIdempotent)
 {

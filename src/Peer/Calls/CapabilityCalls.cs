@@ -5,7 +5,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls on capability objects.</summary>
+/// <summary>Page calls for permissions objects.</summary>
 internal static class CapabilityCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

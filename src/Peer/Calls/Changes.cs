@@ -14,15 +14,17 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Changes of an object, as a page hears of them.</summary>
+/// <summary>Converts the changes of an object into the JSON that a page's listener receives.</summary>
 internal static class Changes
 {
-    /// <summary>Changes from now on; first comes what has changed since the version that <c>since</c> names, or with <c>all</c> what is here.</summary>
+    /// <summary>Returns the changes of an object from now on, in the form that the argument <c>as</c> selects.</summary>
+    /// <remarks>With <c>since</c>, the first item is the change since that version. With <c>all</c>, the first item is the current contents.</remarks>
     public static async IAsyncEnumerable<Literal> Of(LoopPeer peer, Literal.Map arguments, [EnumeratorCancellation] CancellationToken cancel)
     {
         var call = new Call(peer, arguments);
         var items = new PageItems(call);
-        var find = call.TextOrNothing("as") == "query" ? MapCalls.Find(call, isLive: true) : null;   // refused before anything is waited for
+        // Parse the query first, so that an invalid query fails without waiting.
+        var find = call.TextOrNothing("as") == "query" ? MapCalls.Find(call, isLive: true) : null;
         var handle = await call.ObjectAsync().ConfigureAwait(false);
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
         if (call.TextOrNothing("as") == "access")
@@ -40,7 +42,7 @@ internal static class Changes
             await foreach (var news in PresenceCalls.ChangesAsync(call, handle, cancel).ConfigureAwait(false)) yield return news;
             yield break;
         }
-        // An object that cannot be read yet is one change from nothing, as soon as it can.
+        // A private object that cannot be read yet reports its whole contents as one change, once it becomes readable.
         var since = call.Flag("all") ? Position.Empty : call.Version("since");
         if (handle.TypeId == SealedType.Id) since ??= Position.Empty;
         await peer.Device.Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
@@ -54,7 +56,8 @@ internal static class Changes
         {
             "map" => items.Versioned(new ItemChanges()),
             "set" => new SetMessages.Changes(),
-            "any" => new ObjectMessages.Something(),   // for a page that reads all again: it also hears of an empty object, and of conflicts
+            // This form is for a page that reads everything again. It also reports an empty object, and conflicts.
+            "any" => new ObjectMessages.Something(),
             _ => new ObjectMessages.Changes(),
         };
         var changes = since is null ? handle.SubscribeAsync<object>(delta, null, cancel) : handle.ChangesAsync<object>(delta, since, cancel);
@@ -64,7 +67,7 @@ internal static class Changes
     private static Literal Access(ObjectProtocol.Status status) => Literal.Map.Of(
         ("access", ObjectCalls.AccessOf(status)), ("by", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere));
 
-    /// <summary>One change, as the page reads it.</summary>
+    /// <summary>Converts one change into JSON for the page.</summary>
     public static Literal Tell(Call call, object change) => change switch
     {
         IReadOnlyList<StoredItem> items => new PageItems(call).Tell(items),
@@ -80,12 +83,12 @@ internal static class Changes
             ("removed", log.Removed.Count)),
         RecordDelta record => Literal.Map.Of(("fields", Told.Texts(record.Fields)), ("children", Told.List(record.Children.Keys.Select(Told.Of)))),
         SpaceDelta space => Literal.Map.Of(("members", Told.List(space.Members.Select(Told.Of))), ("fates", space.Fates.Count)),
-        _ => Literal.Map.Empty,   // no delta for this type: the page reads the whole value again
+        _ => Literal.Map.Empty,   // This data type has no delta, so the page reads the whole value again.
     };
 
     private static Literal Splice(int index, int removed, Literal inserted) => Literal.Map.Of(("index", index), ("removed", removed), ("inserted", inserted));
 
-    // The change from nothing is told of an empty map, too: a page that waits for its items has them then.
+    // Reports the initial change even for an empty map, so that a page that waits for the items does not wait forever.
     private sealed record ItemChanges : IObjectDelta
     {
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>

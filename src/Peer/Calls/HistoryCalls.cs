@@ -8,7 +8,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls about who wrote what, and when (docs/history.md). Times are milliseconds since 1970.</summary>
+/// <summary>Page calls for the history and the authors of changes. Times are milliseconds since 1970. Source: docs/history.md.</summary>
 internal static class HistoryCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

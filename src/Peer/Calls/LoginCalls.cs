@@ -4,7 +4,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls of a page that syncs with an app's server (docs/login.md).</summary>
+/// <summary>Page calls for the login at an app's server. Source: docs/login.md.</summary>
 internal static class LoginCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -25,7 +25,7 @@ internal static class LoginCalls
         ("unsaved", state.Unsaved),
         ("rejected", Told.List(state.Rejected.Select(run => Told.List([Told.Version(run.Before), Told.Version(run.Version)])))));
 
-    // The page has asked the server who is logged in. The worker's script sends the token.
+    // The page has already asked the server for the logged-in user, and passes the result. The worker's script sends the token.
     private static Literal Begin(Call call)
     {
         if (call.Flag("isNew")) call.Peer.Login.Reconnect();

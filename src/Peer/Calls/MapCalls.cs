@@ -9,7 +9,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Maps of items, which are records (docs/types/collections.md): the same as those of an app in C#.</summary>
+/// <summary>Page calls for maps of items. A map is stored as a record, in the same format as a map of a C# app. Source: docs/types/collections.md.</summary>
 internal static class MapCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -45,7 +45,7 @@ internal static class MapCalls
         Idempotent("map.count", async call => await call.AskAsync<int>(new QueryMessages.Count(new PageQuery(call).Read())).ConfigureAwait(false)),
     ];
 
-    /// <summary>The query of a call.</summary>
+    /// <summary>Builds the find request from the call's <c>query</c> argument.</summary>
     public static QueryMessages.Find Find(Call call, bool isLive) =>
         new(new PageQuery(call).Read(isLive)) { WithVersions = new PageItems(call).VersionIn is not null };
 
@@ -58,7 +58,8 @@ internal static class MapCalls
         }
         catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
         {
-            // The answer tells of a missing item, and of one that stays as it was. It would not tell of this.
+            // The result shows a missing or unchanged item, so those cases are not errors.
+            // A plain value needs an error, because the result would not show it.
             if (await StoredAsync(call).ConfigureAwait(false) is { } item && (item.Itself is not Literal.Boolean { Value: true } || IsNull(item)))
                 throw Call.Wrong(Reject.Excerpt(add.Key), "is a plain value: only properties add up, as in { count: 1 }");
         }
@@ -86,7 +87,8 @@ internal static class MapCalls
         return await GetAsync(call).ConfigureAwait(false);
     }
 
-    // In a list of C#: removes 'count' items at 'index', or moves them 'before' another, and inserts 'items'. Indices count in the keys that are 'shown'.
+    // Edits a list in the format of a C# app. It removes 'count' items at 'index', or moves them 'before' another item, and inserts 'items'.
+    // The indices refer to the keys in 'shown', or to the current keys if 'shown' is missing.
     private static async Task<Literal> SpliceAsync(Call call)
     {
         List<string> now = [.. (await call.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get()).ConfigureAwait(false)).Select(item => item.Key)];
@@ -120,7 +122,7 @@ internal static class MapCalls
     private static async Task<Literal> FindAsync(Call call) =>
         new PageItems(call).Tell((await call.AskAsync<FoundItems>(Find(call, isLive: false)).ConfigureAwait(false)).Items);
 
-    // Null is stored as an object with one property, which must not mix with others.
+    // Null is stored as an object with one marker property, which must not be merged with other properties.
     private static bool IsNull(StoredItem item) => item.Properties.Equals(ItemJson.Null);
 
     private static StoredItem Item(Call call, string key) => new PageItems(call).Given(key);

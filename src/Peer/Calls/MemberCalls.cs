@@ -7,7 +7,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls on members of private objects.</summary>
+/// <summary>Page calls for the members of private objects.</summary>
 internal static class MemberCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -16,7 +16,7 @@ internal static class MemberCalls
             (await (await call.ObjectAsync().ConfigureAwait(false)).MembersAsync().ConfigureAwait(false)).Select(Member))),
         Idempotent("members.late", async call => Told.List(
             (await (await call.ObjectAsync().ConfigureAwait(false)).LateGuestsAsync().ConfigureAwait(false)).Select(Member))),
-        // Who is in already stays as he is.
+        // This call is idempotent, because adding an existing member changes nothing.
         Idempotent("members.add", async call =>
         {
             var (obj, card) = (await call.ObjectAsync().ConfigureAwait(false), call.Text("card"));
@@ -69,7 +69,7 @@ internal static class MemberCalls
     private static Literal Link(ObjectLink link) => Literal.Map.Of(
         ("link", link.Link.ToString()), ("right", NameOf(link.Right)), ("uses", link.Uses), ("used", link.Used), ("openedBy", link.OpenedBy.ToString()));
 
-    // It reads the store, which may not have all yet that the page has written.
+    // Commits first, because the undo reads the store, which may still lack the page's latest writes.
     private static async Task<MemberChangeUndo> UndoingAsync(Call call)
     {
         await call.Peer.StoreAsync().ConfigureAwait(false);

@@ -7,24 +7,24 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>New objects as pages ask for them: <c>{ type, seed, initial, governedBy, requires }</c>.</summary>
+/// <summary>Parses a page's request for a new object: <c>{ type, seed, initial, governedBy, requires }</c>.</summary>
 internal static class NewObjects
 {
-    /// <summary>The create payload of the object that a call asks for.</summary>
+    /// <summary>Returns the create payload for the object that a call requests.</summary>
     public static Literal.Map Create(Call call)
     {
         string name = call.Text("type");
         var types = call.Peer.Types.Descriptions;
         var type = types.FirstOrDefault(one => one.IsCalled(name))
             ?? throw Call.Wrong("type", $"is to be one of {string.Join(", ", types.Select(one => one.Name))}");
-        // A capability object begins with capabilities.
+        // For a permissions object, the initial value can be given in the argument 'capabilities'.
         string initial = call.Has("capabilities") && type.ShortName != type.Name ? "capabilities" : "initial";
         var begins = call.Has(initial) ? Initial(call, initial, type.Begins) : null;
         bool forOriginals = call.Flag("forOriginals") || call.Has("original");
         return type.Create(new(call.TextOrNothing("seed") ?? SystemRandom.NewSeed(), begins, call.Peer.Identity.PublicKey, Authority(call), forOriginals));
     }
 
-    /// <summary>Rule set of the version of the TypeScript original that a call names; null for none.</summary>
+    /// <summary>Returns the rule set of the TypeScript version in the argument <c>original</c>; null if the argument is missing.</summary>
     public static RuleSet? Original(Call call)
     {
         if (call.TextOrNothing("original") is not { } version) return null;
@@ -40,7 +40,7 @@ internal static class NewObjects
         _ => call.Value(name),
     };
 
-    // requires: { add: 'write' }, governedBy: the capability object's id.
+    // 'governedBy' is the id of a permissions object. 'requires' maps each operation to a permission, as in { add: 'write' }.
     private static AuthorityRules? Authority(Call call)
     {
         if (!call.Has("governedBy")) return call.Has("requires") ? throw Call.Wrong("requires", "needs 'governedBy', or anybody could write") : null;

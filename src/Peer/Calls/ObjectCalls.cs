@@ -7,7 +7,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls on objects of every type: status, value, log, conflicts.</summary>
+/// <summary>Page calls that work on objects of every data type, such as those for the status, the value, the log and conflicts.</summary>
 internal static class ObjectCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -16,7 +16,7 @@ internal static class ObjectCalls
         Idempotent("object.whenHere", async call => call.Tell(await WhenHereAsync(call).ConfigureAwait(false))),
         Idempotent("object.whenSynced", async call =>
             await Told.DoneAsync((await WhenHereAsync(call).ConfigureAwait(false)).WhenSyncedAsync()).ConfigureAwait(false)),
-        // Of any type, as it describes itself: a page needs no code of its own for a type.
+        // These two calls use the description that each data type provides, so a page needs no code for a specific type.
         Idempotent("object.value", call => call.ValueAsync()),
         Once("object.do", call => call.DoAsync(call.Text("what"), call.List("with"))),
         Idempotent("object.log", LogAsync),
@@ -25,7 +25,7 @@ internal static class ObjectCalls
         Once("object.advance", AdvanceAsync),
         Once("object.drop", DropAsync),
         Idempotent("object.original", OriginalAsync),
-        // to: key ids; without it, everyone.
+        // The argument 'to' lists the key ids of the allowed peers. Without it, all peers are allowed.
         Once("object.offer", OfferAsync),
     ];
 
@@ -64,10 +64,10 @@ internal static class ObjectCalls
         ("isPrivate", status.IsPrivate), ("access", AccessOf(status)), ("endedBy", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere),
         ("missingEntries", status.MissingEntries), ("movedTo", Told.List(status.Moves.Select(move => Told.Of(move.To)))));
 
-    /// <summary>What this device may do in a private object, as pages spell it.</summary>
+    /// <summary>Returns this device's access to a private object, as the lower-case text that pages use.</summary>
     public static string AccessOf(ObjectProtocol.Status status) => status.Access.ToString().ToLowerInvariant();
 
-    // version: the one from now on; without it nothing changes.
+    // The argument 'version' sets the TypeScript version to share the object with. Without it, the call only reads the setting.
     private static async Task<Literal> OriginalAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
@@ -76,7 +76,7 @@ internal static class ObjectCalls
         return Literal.Map.Of(("version", Told.OrNothing(version)), ("isAssumed", isAssumed));
     }
 
-    // With what counts: an entry whose author has lost the right concurrently does not, nor does a transaction that another has won against.
+    // Each entry has the flag 'counts'. It is false if the author concurrently lost the permission, or if the transaction lost a conflict.
     private static async Task<Literal> LogAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
@@ -99,7 +99,7 @@ internal static class ObjectCalls
     private static async Task<Literal> ResolveAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
-        // As it was shown: what has changed since is another conflict, and somebody has to look again.
+        // The conflict must still have the candidates that the page showed. Otherwise it is a different conflict, which the user has to review again.
         string[] shown = [.. call.Texts("entries")];
         var conflicts = await handle.ConflictsAsync(null, default).ConfigureAwait(false);
         var conflict = conflicts.FirstOrDefault(c => c.Subject == call.Text("subject") && c.Candidates.Select(one => one.Entry.ToString()).SequenceEqual(shown))

@@ -5,13 +5,14 @@ using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Items of a map as a call has them. The property that <c>versionIn</c> names has the version of each: it is told, and never stored.</summary>
+/// <summary>Converts the items of a map between their stored form and the JSON of a page.</summary>
+/// <remarks>The argument <c>versionIn</c> names a property for the version of each item. That property is added to results, and is never stored.</remarks>
 internal sealed class PageItems(Call call)
 {
-    /// <summary>Name of that property; null for a map that was opened without one.</summary>
+    /// <summary>The name of the property that carries an item's version; null if the map was opened without versions.</summary>
     public string? VersionIn { get; } = call.TextOrNothing("versionIn");
 
-    /// <summary>The argument <c>item</c>, without its version.</summary>
+    /// <summary>Returns the argument <c>item</c> in its stored form, without its version.</summary>
     public StoredItem Given(string key)
     {
         if (StoredItem.WhyNoKey(key) is { } why) throw Call.Wrong("key", why);
@@ -26,17 +27,18 @@ internal sealed class PageItems(Call call)
         return new(key, true, hasVersion ? Literal.Map.FromPairs([.. item.Entries.ToArray().Where(property => property.Key != VersionIn)]) : item);
     }
 
-    /// <summary>The version in the argument <c>item</c>; null if it has none.</summary>
+    /// <summary>Returns the version in the argument <c>item</c>; null if the item has no version.</summary>
     public string? GivenVersion() =>
         VersionIn is not null && call.Value("item") is Literal.Map item ? new Call(call.Peer, item).TextOrNothing(VersionIn) : null;
 
-    /// <summary>The same query, whose items have versions if the page wants them.</summary>
+    /// <summary>Wraps a query so that its items include their versions, if the page has asked for versions.</summary>
     public IObjectQuery Versioned(IObjectQuery query) => VersionIn is null ? query : new FormMessages.WithVersions(query);
 
-    /// <summary>The same for changes.</summary>
+    /// <summary>Wraps a delta so that its items include their versions, if the page has asked for versions.</summary>
     public IObjectDelta Versioned(IObjectDelta delta) => VersionIn is null ? delta : new FormMessages.ChangesWithVersions(delta);
 
-    /// <summary>Items with their keys; without <c>item</c> where one is gone. Their JSON is copied: to parse it would take most of the time.</summary>
+    /// <summary>Converts items into a JSON array of <c>{ item, key }</c>. A removed item becomes <c>{ key, removed: true }</c>.</summary>
+    /// <remarks>The stored JSON is copied where possible, because parsing it would take most of the time.</remarks>
     public Literal Tell(IReadOnlyList<StoredItem> items)
     {
         var json = new JsonBuffer();
@@ -55,7 +57,7 @@ internal sealed class PageItems(Call call)
         return new Literal.Array(json);
     }
 
-    /// <summary>One item, or null.</summary>
+    /// <summary>Converts one item into JSON. A missing item becomes JSON null.</summary>
     public Literal Tell(StoredItem? item)
     {
         if (item?.Itself is not Literal.Boolean { Value: true }) return Told.OrNothing(item?.Itself);
@@ -63,7 +65,7 @@ internal sealed class PageItems(Call call)
         return VersionIn is null || properties.Equals(ItemJson.Null) ? properties : properties.With(VersionIn, item.Version!);
     }
 
-    /// <summary>Refuses what cannot be the name of a property.</summary>
+    /// <summary>Throws if a property name is empty or contains a slash.</summary>
     public static void CheckName(string argument, string name)
     {
         if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal))

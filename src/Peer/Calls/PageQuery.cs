@@ -5,13 +5,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>A query as pages write it: <c>{ where: { owner: 'ann', due: { $lt: '2027' } }, orderBy: { due: 'desc' }, skip: 20, take: 20 }</c>.</summary>
-/// <remarks>Errors: <see cref="HhsException"/> for each part that is not understood. A mistyped query would otherwise find the wrong items.</remarks>
+/// <summary>Parses a page's query, such as <c>{ where: { owner: 'ann', due: { $lt: '2027' } }, orderBy: { due: 'desc' }, skip: 20, take: 20 }</c>.</summary>
+/// <remarks>Any unknown part throws an <see cref="HhsException"/>, because a mistyped query would otherwise find the wrong items.</remarks>
 internal sealed class PageQuery(Call call)
 {
     private readonly string? _versionIn = new PageItems(call).VersionIn;
 
-    /// <summary>The argument <c>query</c> of the call.</summary>
+    /// <summary>Parses the call's <c>query</c> argument. A live query has stricter limits.</summary>
     public ItemQuery Read(bool isLive = false)
     {
         var given = call.Map("query");

@@ -4,7 +4,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls that take writes back: undo, revert, restore. Each answers the entries that it wrote.</summary>
+/// <summary>Page calls for undo, revert and restore. Each call returns the entries that it wrote.</summary>
 internal static class PatchCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

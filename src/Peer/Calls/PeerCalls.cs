@@ -8,7 +8,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>The peer itself: its objects by name, invitations, connections.</summary>
+/// <summary>Page calls for the peer itself: its named objects, invitations and connections.</summary>
 internal static class PeerCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -18,7 +18,7 @@ internal static class PeerCalls
             ("publicKey", call.Peer.Identity.PublicKey.ToBase64())))),
         Idempotent("peer.objects", call => Task.FromResult(Objects(call))),
         Once("peer.create", CreateAsync),
-        // The object with a name, made where there is none; or that of an invitation.
+        // Opens the object of the invitation if there is one. Otherwise it opens or creates the object with the name.
         Idempotent("peer.named", call => call.TextOrNothing("invitation") is { Length: > 0 } invitation ? OpenInvitedAsync(call, invitation) : OpenAsync(call)),
         Idempotent("peer.open", async call => call.Tell(await call.Peer.FollowAsync(call.Id("id")).ConfigureAwait(false))),
         Once("peer.join", JoinAsync),
@@ -65,7 +65,7 @@ internal static class PeerCalls
 
         Task RequireAsync(ObjectHandle handle)
         {
-            // A list of C# is a record. The items of a page's own list cannot be copied into one.
+            // A list of a C# app is stored as a record, so a record is accepted as a list. But the items of a page's own list cannot be copied into it.
             if (call.NameOf(handle.TypeId) is { Length: > 0 } type && type != wanted && (type, wanted, call.Flag("withItems")) is not ("record", "list", false))
                 throw Call.Wrong("invitation", $"is to an object of the type {Reject.Excerpt(type)}, not {wanted}");
             return call.Flag("private") ? handle.OnlyPrivate().CheckPrivateAsync(default) : Task.CompletedTask;

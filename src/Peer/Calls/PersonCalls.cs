@@ -6,7 +6,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls on the person to whom this store belongs: the recovery phrase, and the devices.</summary>
+/// <summary>Page calls for the user who owns this store: the recovery phrase and the user's devices.</summary>
 internal static class PersonCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

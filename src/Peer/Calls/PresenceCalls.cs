@@ -7,17 +7,20 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Presence in pages.</summary>
-/// <remarks>A page is shown as long as it listens. So a tab that is closed or killed is gone with its listeners, and needs no last word.</remarks>
+/// <summary>Page calls for presence.</summary>
+/// <remarks>
+/// A page is present for as long as it listens. So a tab that is closed or killed disappears with its listeners, without sending a message.
+/// </remarks>
 internal static class PresenceCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        // value: all that the page shows; without it, nothing.
+        // The argument 'value' is the page's complete presence value. Without it, the value is cleared.
         Idempotent("presence.set", SetAsync),
     ];
 
-    /// <summary>The people. The first news has all and <c>isWhole</c>; each later one has those that came or changed, and those that are gone.</summary>
+    /// <summary>Returns the changes of the people who are present.</summary>
+    /// <remarks>The first update lists all people and sets <c>isWhole</c>. Each later update lists the people who joined, changed or left.</remarks>
     public static async IAsyncEnumerable<Literal> ChangesAsync(Call call, ObjectHandle handle, [EnumeratorCancellation] CancellationToken cancel)
     {
         var (peer, name, presence) = (call.Peer, call.Text("session"), new ObjectPresence(handle, SessionOf(call)));
@@ -42,14 +45,15 @@ internal static class PresenceCalls
         {
             peer.Loop.Post(() =>
             {
-                if (peer.PresenceOfPages.GetValueOrDefault(name) != presence) return;   // the page listens anew
+                // The page has started a new listener, which has replaced this one.
+                if (peer.PresenceOfPages.GetValueOrDefault(name) != presence) return;
                 peer.PresenceOfPages.Remove(name);
                 presence.Leave();
             });
         }
     }
 
-    // A page that does not listen here yet sets its value again when it hears the first news.
+    // The call is ignored if the page is not listening yet. The page sets its value again when it receives the first update.
     private static async Task<Literal> SetAsync(Call call)
     {
         var value = call.Has("value") ? call.Map("value") : null;

@@ -5,16 +5,16 @@ using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Writes at positions of what a page shows, whatever has come since.</summary>
+/// <summary>Applies index-based edits at the version that a page shows, so that newer changes do not shift the indices.</summary>
 /// <remarks>
-/// The page names the version that it shows (<c>at</c>). What it has written since counts as seen, too: the peer keeps the last of that by the name that the
-/// page gives itself (<c>by</c>), since it may write again before it has heard of it.
+/// The page passes the version that it shows in <c>at</c>. The page's own later writes are added to that version, because the page may write again
+/// before it receives them. The peer remembers each page's last write under the id that the page passes in <c>by</c>.
 /// </remarks>
 internal static class ShownVersions
 {
-    /// <summary>Writes at the version that the page shows, or at all that is known where it names none; answers the version that this made.</summary>
+    /// <summary>Writes at the version that the page shows, or at the latest version if the call names none. Returns the resulting version.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="write">Writes, and answers the entry.</param>
+    /// <param name="write">Performs the write, and returns the id of the new entry.</param>
     public static async Task<Literal> WriteAsync(Call call, Func<ObjectHandle, Task<ContentHash>> write)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
@@ -29,11 +29,11 @@ internal static class ShownVersions
         await write(handle).ConfigureAwait(false);
         written.Remove(by);
         written.Add(by, handle.Version!);
-        if (written.Count > PagesMax) written.RemoveAt(0);   // it has heard of all that it wrote long ago
+        if (written.Count > PagesMax) written.RemoveAt(0);   // Forget the least recent writer, which has long since received its own writes.
         return Told.Version(handle.Version!);
     }
 
-    /// <summary>The object at the version that the page shows, or at all that is known where it names none.</summary>
+    /// <summary>Returns a handle at the version that the page shows, or at the latest version if the call names none.</summary>
     public static async Task<ObjectHandle> ShownAsync(Call call) => Shown(call, await call.ObjectAsync().ConfigureAwait(false));
 
     private static ObjectHandle Shown(Call call, ObjectHandle handle)

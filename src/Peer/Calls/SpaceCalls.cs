@@ -8,7 +8,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Spaces: members that are changed together, and what became of each transaction.</summary>
+/// <summary>Page calls for spaces: the objects in a space, transactions over those objects, and the outcome of each transaction.</summary>
 internal static class SpaceCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -46,7 +46,7 @@ internal static class SpaceCalls
         return await Told.EntryAsync(write(space)).ConfigureAwait(false);
     }
 
-    // require: [member, condition, argument] (docs/protocol/types.md); do: [member, what, ...].
+    // Each item of 'require' is [member, condition, argument], and each item of 'do' is [member, operation, ...]. Source: docs/protocol/types.md.
     private static async Task<Literal> TransactAsync(Call call)
     {
         var space = await SpaceAsync(call).ConfigureAwait(false);

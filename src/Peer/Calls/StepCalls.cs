@@ -7,10 +7,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Steps of a page's undo. The page keeps them (undo.js), so they outlast the tab that has the store.</summary>
+/// <summary>Page calls for undo steps. The page holds the undo stack (undo.js), so the steps outlive the tab that owns the store.</summary>
 internal static class StepCalls
 {
-    /// <summary>Does a call; answers its <c>answer</c>, and in <c>wrote</c> those of its entries that can be undone.</summary>
+    /// <summary>Runs a call as one undo step. Returns the call's result in <c>answer</c>, and its undoable entries in <c>wrote</c>.</summary>
     public static async Task<Literal> AsStepAsync(Func<Task<Literal>> call)
     {
         var step = new OpenStep(null);
@@ -19,8 +19,10 @@ internal static class StepCalls
         return Literal.Map.Of(("answer", answer), ("wrote", Told.List(parts.SelectMany(part => part.Entries).Select(Told.Of))));
     }
 
-    /// <summary>Takes back <c>entries</c>; answers in <c>written</c> the entries that this wrote.</summary>
-    /// <remarks>With <c>isRepeated</c> it first looks for an earlier attempt, by its <c>stamp</c>: a counter would take the step back twice.</remarks>
+    /// <summary>Undoes the <c>entries</c>, and returns the new entries in <c>written</c>.</summary>
+    /// <remarks>
+    /// With <c>isRepeated</c>, it first searches for an earlier attempt with the same <c>stamp</c>, because a counter would undo the step twice.
+    /// </remarks>
     public static async Task<Literal> UndoAsync(Call call)
     {
         var root = (await call.ObjectAsync().ConfigureAwait(false)).RootHandle;
@@ -32,7 +34,7 @@ internal static class StepCalls
         return Literal.Map.Of(("written", Told.List(written.Select(Told.Of))));
     }
 
-    // The entries with a mark that came after some others.
+    // Finds the entries that have the mark and follow the given entries in the log.
     private sealed record Marked(string Mark, IReadOnlyList<ContentHash> After) : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at)

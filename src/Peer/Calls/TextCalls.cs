@@ -7,12 +7,12 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls of editors on a text: edits and cursors.</summary>
+/// <summary>Page calls for text editors: edits and cursors.</summary>
 internal static class TextCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Idempotent("text.edit", EditAsync),   // by its stamp
+        Idempotent("text.edit", EditAsync),   // The stamp of an edit identifies a repetition.
         Idempotent("text.cursor", CursorAsync),
         Idempotent("text.indexOf", IndexOfAsync),
     ];
@@ -45,7 +45,7 @@ internal static class TextCalls
         return element is { } id ? Told.List([Told.Of(id.Entry), id.Offset, letter]) : Told.List([letter]);
     }
 
-    // Cursors come from other people, by presence. A malformed one is nowhere, and does not hide the others.
+    // Cursors come from other users through presence. A malformed cursor gets the index null, so that the other cursors are still shown.
     private static async Task<Literal> IndexOfAsync(Call call)
     {
         var text = new TextHandle(await ShownVersions.ShownAsync(call).ConfigureAwait(false));
@@ -61,5 +61,6 @@ internal static class TextCalls
         return ElementId.TryRead(new Literal.Array([.. place]), out var element) ? new(element, side) : Nowhere;
     }
 
-    private static readonly SequenceCursor Nowhere = new(default(ElementId), TreeSide.Left);   // no entry has the hash of zeros
+    // This cursor is never found, because no entry has a hash of zeros.
+    private static readonly SequenceCursor Nowhere = new(default(ElementId), TreeSide.Left);
 }

@@ -6,7 +6,7 @@ using Hhs.Model.Types;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Answers as literals, which the page reads as JSON.</summary>
+/// <summary>Converts the results of calls into literals, which the page reads as JSON.</summary>
 internal static class Told
 {
     public static Literal Nothing => ItemJson.Null;

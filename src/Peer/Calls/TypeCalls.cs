@@ -7,7 +7,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Calls on objects of the types that have a class of their own in pages; of any type, see <see cref="ObjectCalls"/>.</summary>
+/// <summary>Page calls for the data types that have their own class in JavaScript. <see cref="ObjectCalls"/> has the calls for all types.</summary>
 internal static class TypeCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -54,14 +54,14 @@ internal static class TypeCalls
             ("value", record.Value))));
     }
 
-    // Several operations: a page is not told their names.
+    // A deletion can write several entries, so no entry id is returned to the page.
     private static async Task<ContentHash> DoneAsync(Task deleted)
     {
         await deleted.ConfigureAwait(false);
         return default;
     }
 
-    /// <summary>What is read, with the version, at which the page writes from then on.</summary>
+    /// <summary>Returns a value together with the version at which it was read. The page makes its next writes at that version.</summary>
     public static async Task<Literal> ShowAsync(Call call, Func<ObjectHandle, Position, Task<Literal>> read)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);

@@ -2,8 +2,8 @@ using System.Threading.Channels;
 
 namespace Hhs.Peer;
 
-/// <summary>Does one thing after another: what comes from connections, timers and the page, in the order of its arrival.</summary>
-/// <remarks>A worker of a browser has one thread. Elsewhere any thread may do the next thing, but never two at once.</remarks>
+/// <summary>Runs work items from connections, timers and callers one at a time, in the order of their arrival.</summary>
+/// <remarks>A browser's worker has one thread. Elsewhere, any thread may run the next work item, but two items never run at once.</remarks>
 internal sealed class EventLoop
 {
     private readonly Channel<Action> _work = Channel.CreateUnbounded<Action>(new() { SingleReader = true });
@@ -11,13 +11,14 @@ internal sealed class EventLoop
     private readonly long _started;
     private readonly Action _onIdle;
     private readonly Action<Exception> _onFailure;
-    private readonly Lock _turn = new();   // of who does his own work
+    private readonly Lock _turn = new();   // In serial mode, this lock lets only one posting thread at a time run the queue.
     private int _thread;
     private Action? _last;
 
-    /// <param name="onIdle">Called each time when nothing is left to do.</param>
-    /// <param name="onFailure">Called with what a piece of work has thrown; the next is done all the same.</param>
-    /// <param name="environment">Its clock, and who has it do its work.</param>
+    /// <summary>Starts the loop, unless the environment is stepped or serial.</summary>
+    /// <param name="onIdle">Called each time the queue has become empty.</param>
+    /// <param name="onFailure">Called with the exception of a work item. The loop then continues with the next item.</param>
+    /// <param name="environment">The clock, and the mode in which the loop runs.</param>
     public EventLoop(Action onIdle, Action<Exception> onFailure, PeerEnvironment environment)
     {
         (_onIdle, _onFailure, _environment) = (onIdle, onFailure, environment);
@@ -25,10 +26,10 @@ internal sealed class EventLoop
         Ended = environment.IsStepped || IsSerial ? Task.CompletedTask : RunAsync();
     }
 
-    /// <summary>Time since the start.</summary>
+    /// <summary>The monotonic time since the loop was created.</summary>
     public TimeSpan Now => _environment.Time.GetElapsedTime(_started);
 
-    /// <summary>The wall clock.</summary>
+    /// <summary>The current date and time in UTC.</summary>
     public DateTimeOffset Date => _environment.Time.GetUtcNow();
 
     /// <summary>The clock, for waits outside the loop.</summary>
@@ -37,16 +38,16 @@ internal sealed class EventLoop
     /// <summary>See <see cref="PeerEnvironment.IsSerial"/>.</summary>
     public bool IsSerial => _environment.IsSerial;
 
-    /// <summary>Whether it is a piece of its work that asks.</summary>
+    /// <summary>Whether the calling code runs inside a work item of this loop.</summary>
     public bool IsHere => _thread == Environment.CurrentManagedThreadId;
 
-    /// <summary>Whether <see cref="Step"/> has anything to do.</summary>
+    /// <summary>Whether work items are waiting for <see cref="Step"/>.</summary>
     public bool HasWork => _work.Reader.TryPeek(out _);
 
-    /// <summary>Done after <see cref="End()"/>, when all that came before it has been done.</summary>
+    /// <summary>Completes when the loop has run its last work item after <see cref="End()"/>. In stepped and serial mode, it is always complete.</summary>
     public Task Ended { get; }
 
-    /// <summary>Does something next. After the end nothing is done any more, and false is answered.</summary>
+    /// <summary>Queues a work item. Returns false, without running the item, if the loop has ended.</summary>
     public bool Post(Action work)
     {
         if (!_work.Writer.TryWrite(work)) return false;
@@ -54,7 +55,7 @@ internal sealed class EventLoop
         return true;
     }
 
-    /// <summary>Does something after a while, unless what is answered is disposed of.</summary>
+    /// <summary>Queues a work item after a delay. Dispose of the result to stop the timer.</summary>
     public IDisposable After(TimeSpan pause, Action work)
     {
         ITimer? timer = null;
@@ -67,7 +68,7 @@ internal sealed class EventLoop
         return timer;
     }
 
-    /// <summary>Does something next, and answers when it is done. Where a piece of its work asks, that is at once.</summary>
+    /// <summary>Runs an action on the loop, and completes when the action has run. If the caller is already on the loop, the action runs at once.</summary>
     public Task DoAsync(Action work)
     {
         var done = NewDone();
@@ -76,7 +77,7 @@ internal sealed class EventLoop
         return done.Task;
     }
 
-    /// <summary>The same for work that has a result.</summary>
+    /// <summary>Runs a function like <see cref="DoAsync"/>, and returns its result.</summary>
     public async Task<T> GetAsync<T>(Func<T> work)
     {
         T result = default!;
@@ -84,7 +85,7 @@ internal sealed class EventLoop
         return result;
     }
 
-    /// <summary>Done when what waits now has been done.</summary>
+    /// <summary>Returns a task that completes after the work items that are queued now have run.</summary>
     public Task NextAsync()
     {
         var done = NewDone();
@@ -94,21 +95,23 @@ internal sealed class EventLoop
 
     public void End() => _work.Writer.TryComplete();
 
-    /// <summary>Takes no more work, and runs <paramref name="last"/> after all that it has taken.</summary>
+    /// <summary>Stops accepting work, and runs <paramref name="last"/> after all queued work items.</summary>
     public void End(Action last)
     {
         if (_environment.IsStepped || IsSerial) Post(last);
-        else _last = last;   // a post could be followed by that of another thread
+        else _last = last;   // A posted action might not be last, because another thread could post after it.
         End();
     }
 
-    /// <summary>The error of a call that the end interrupts; null unless <see cref="PeerEnvironment.DisposedName"/> is set.</summary>
+    /// <summary>
+    /// Returns the exception for a call that the end of the loop interrupts; null if <see cref="PeerEnvironment.DisposedName"/> is not set.
+    /// </summary>
     public ObjectDisposedException? DisposedError() => _environment.DisposedName is { } name ? new(name) : null;
 
-    /// <summary>The result of a call that comes after the end.</summary>
+    /// <summary>Returns the failed or cancelled task for a call that is made after the loop has ended.</summary>
     public Task<T> TooLate<T>() => DisposedError() is { } error ? Task.FromException<T>(error) : Task.FromCanceled<T>(new(canceled: true));
 
-    /// <summary>Does what waits, for who steps it; false if nothing did.</summary>
+    /// <summary>Runs all queued work items and then the idle callback, in stepped or serial mode. Returns false if the queue was empty.</summary>
     public bool Step()
     {
         if (!_work.Reader.TryRead(out var next)) return false;
@@ -117,7 +120,7 @@ internal sealed class EventLoop
         return true;
     }
 
-    // Who steps it has one thread, on which all goes on.
+    // In stepped mode, continuations run inline, because a simulation must stay on its single thread.
     private TaskCompletionSource NewDone() => new(_environment.IsStepped ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
     private static void Complete(Action work, TaskCompletionSource done)
@@ -135,7 +138,7 @@ internal sealed class EventLoop
 
     private async Task RunAsync()
     {
-        await Task.Yield();   // whoever starts it is to be whole before the first work
+        await Task.Yield();   // Yield first, so that the owner can finish its constructor.
         while (await _work.Reader.WaitToReadAsync().ConfigureAwait(false))
         {
             while (_work.Reader.TryRead(out var next)) Do(next);

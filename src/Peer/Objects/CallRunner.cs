@@ -12,8 +12,8 @@ namespace Hhs.Peer.Objects;
 /// <param name="answerAfter">A delay before each result; null for none.</param>
 internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? answerAfter)
 {
-    private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
-    private readonly CancellationTokenSource _ended = new();   // cancelled in the last step of the loop, after the last commit
+    private readonly AsyncLocal<CallWrites?> _call = new();   // The writes of the call that is currently running.
+    private readonly CancellationTokenSource _ended = new();   // This is cancelled in the last step of the loop, after the last commit.
 
     /// <summary>Cancelled by <see cref="End"/>.</summary>
     public CancellationToken Ended => _ended.Token;
@@ -48,7 +48,8 @@ internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? 
         }
         finally
         {
-            answer.TrySetCanceled(CancellationToken.None);   // whoever still keeps the question sees that nobody waits
+            // An object that still holds the request can then see that the caller has stopped waiting.
+            answer.TrySetCanceled(CancellationToken.None);
         }
     }
 
@@ -70,9 +71,10 @@ internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? 
                 var stored = Task.FromResult<Reject?>(null);
                 await loop.DoAsync(() => stored = objects.StoredAsync()).ConfigureAwait(false);
                 var why = await stored.ConfigureAwait(false);
-                if (why is not null && !writes.HasWritten) continue;   // it has seen what is not there any more
+                // Run the call again, because it may have read entries that the failed commit discarded.
+                if (why is not null && !writes.HasWritten) continue;
                 if (answerAfter is { } pause) await Task.Delay(pause, loop.Time).ConfigureAwait(false);
-                else if (!loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
+                else if (!loop.IsSerial) await Task.Yield();   // Complete the calls outside the loop, one after another.
                 if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
                 else answer.SetFromTask(done);
                 return;
@@ -80,7 +82,7 @@ internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? 
         }
         catch (Exception failure)
         {
-            if (loop.IsHere && answerAfter is null && !loop.IsSerial) await Task.Yield();   // the caller must not go on in the loop
+            if (loop.IsHere && answerAfter is null && !loop.IsSerial) await Task.Yield();   // The caller must not continue on the loop.
             answer.TrySetException(failure);
         }
     }

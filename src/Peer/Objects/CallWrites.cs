@@ -3,20 +3,21 @@ using Hhs.Model;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>Writes of one call, and their fate: the call is answered by these, whatever others write meanwhile.</summary>
-/// <param name="outer">Those of the call that this one is a part of; null for none.</param>
+/// <summary>Tracks whether one call has written entries, and whether they were stored.</summary>
+/// <remarks>A call's result depends only on its own writes, and not on the writes of concurrent calls.</remarks>
+/// <param name="outer">The tracker of the enclosing call; null if there is none.</param>
 internal sealed class CallWrites(CallWrites? outer)
 {
-    /// <summary>Whether the call has made an entry. Then it must not be done again.</summary>
+    /// <summary>Whether the call has written an entry. Such a call must not be run again.</summary>
     public bool HasWritten { get; private set; }
 
-    /// <summary>Name and times of the page that has called; null for the peer's.</summary>
+    /// <summary>The author name and time settings of the calling page; null to use the peer's settings.</summary>
     public StampSettings? Stamps { get => field ?? outer?.Stamps; init; }
 
-    /// <summary>Why the store refused an entry of the call; null as long as it has refused none.</summary>
+    /// <summary>The reason why the store refused an entry of this call; null if no entry was refused.</summary>
     public Reject? NotStored { get; set; }
 
-    /// <summary>Those of an asker that is a call; null for any other.</summary>
+    /// <summary>Returns the tracker of a request's sender; null if the sender is not a call.</summary>
     public static CallWrites? Of(object? asker) => (asker as TaskCompletionSource<object>)?.Task.AsyncState as CallWrites;
 
     public void Wrote()

@@ -3,12 +3,12 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>Subscriber of an object on the event loop.</summary>
-/// <param name="first">A question whose answer comes among the changes, at its place; null for none.</param>
+/// <summary>A subscription to the changes of an object on the event loop.</summary>
+/// <param name="first">A query whose result is delivered in the stream, in order with the changes; null for none.</param>
 internal sealed class ChangeReader(IObjectQuery? first)
 {
     public IObjectQuery? First => first;
 
-    /// <summary>Changes that the reader has not taken yet.</summary>
+    /// <summary>The changes that the subscriber has not read yet.</summary>
     public Channel<object> Changes { get; } = Channel.CreateUnbounded<object>();
 }

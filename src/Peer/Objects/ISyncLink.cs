@@ -4,18 +4,18 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>A connection to one peer, as the objects see it that are synced over it.</summary>
+/// <summary>A connection to one peer, as seen by the objects that sync over it.</summary>
 internal interface ISyncLink
 {
-    /// <summary>Unique among the connections of this tab.</summary>
+    /// <summary>The id of the connection, which is unique within the local peer.</summary>
     PeerId Peer { get; }
 
-    /// <summary>The input that tells a sync machine of the peer.</summary>
+    /// <summary>Returns the input that announces the remote peer to a sync state machine.</summary>
     SyncInput.PeerJoined JoinedAt(TimeSpan now);
 
-    /// <summary>Sends a message of an object's topic; <paramref name="drained"/> is called when it has left.</summary>
+    /// <summary>Sends a message on an object's topic, and calls <paramref name="drained"/> when the message has been sent.</summary>
     void Send(string topic, ReadOnlyMemory<byte> message, Action drained);
 
-    /// <summary>The peer has broken the protocol, or sent something bad.</summary>
+    /// <summary>Gives the remote peer penalty points for a protocol violation or invalid data.</summary>
     void Charge(Reject why, int points);
 }

@@ -5,11 +5,11 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>Audiences of a tab's objects: to all others it is as if the object were not here.</summary>
-/// <remarks>Kept as a node keeps it: as settings <c>audience/ID</c>, none for what is offered to everyone.</remarks>
+/// <summary>Stores the allow list of each object. To a peer that is not on the list, the object appears not to exist.</summary>
+/// <remarks>The format is the same as on a node: a setting <c>audience/ID</c>. An object without that setting is offered to all peers.</remarks>
 internal sealed class LoopAudiences(IJournal journal)
 {
-    /// <summary>The objects that were joined by an invitation, and not deleted since.</summary>
+    /// <summary>The objects that were joined by an invitation, and have not been deleted since.</summary>
     public IReadOnlyList<ContentHash> Joined =>
         [.. journal.Settings(StoreKeys.JoinedBy).Select(kept => ContentHash.Parse(kept.Key.AsSpan(StoreKeys.JoinedBy.Length)))];
 
@@ -17,17 +17,17 @@ internal sealed class LoopAudiences(IJournal journal)
     {
         Audience.Everyone => true,
         Audience.Keys(var keys) => keys.Contains(peer),
-        _ => false,   // better an object that is not offered than one that is offered to all
+        _ => false,   // An unreadable list admits no peer, which is safer than admitting all peers.
     };
 
-    /// <summary>Offers an object to these peers, and to those by whose invitation it was joined; null: to everyone.</summary>
+    /// <summary>Sets the allow list of an object to the given peers and the peers that invited this device. Null allows all peers.</summary>
     public void Set(ContentHash id, IReadOnlyCollection<KeyId>? to)
     {
         if (to is null) journal.PutSetting(StoreKeys.Audience + id, null);
         else journal.PutSetting(StoreKeys.Audience + id, WithInviters(id, to).Write());
     }
 
-    /// <summary>An object was joined by an invitation that named these peers.</summary>
+    /// <summary>Stores the peers in the invitation by which an object was joined.</summary>
     public void KeepInviters(ContentHash id, IEnumerable<KeyId> peers) => journal.PutSetting(StoreKeys.JoinedBy + id, WithInviters(id, peers).Write());
 
     private Audience.Keys WithInviters(ContentHash id, IEnumerable<KeyId> peers) => new([.. peers.Concat(InvitersTo(id)).Distinct()]);

@@ -7,8 +7,10 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>One whole object on the event loop: carries out what its <see cref="ObjectMachine"/> and its <see cref="ObjectSync"/> decide.</summary>
-/// <remarks>A call is answered from memory, and <c>LoopPeer.InOneGoAsync</c> holds its answer back until the commit.</remarks>
+/// <summary>
+/// Drives a full copy of one object on the event loop, by executing the effects of its <see cref="ObjectMachine"/> and <see cref="ObjectSync"/>.
+/// </summary>
+/// <remarks>A request is answered from memory, and <see cref="CallRunner"/> holds the result back until the commit.</remarks>
 internal sealed class LoopObject : LoopReplica
 {
     private readonly ObjectSync _sync;
@@ -36,14 +38,15 @@ internal sealed class LoopObject : LoopReplica
 
     public override LocalObject Local => Machine.Local;
 
-    /// <summary>Its sync machine; null before the object is here.</summary>
+    /// <summary>The sync state machine; null until the object's create entry is stored, or if the peer never syncs.</summary>
     public TopicSync? Sync { get; private set; }
 
     public override bool IsSought => !IsHere && !_isMadeHere;
 
     public override void Say(object message, object asker)
     {
-        if (message is ObjectProtocol.Take) Objects.Wrote(this, [], asker);   // so the call hears when the store refuses them
+        // Register the call as a writer, so that it fails if the store refuses the entries.
+        if (message is ObjectProtocol.Take) Objects.Wrote(this, [], asker);
         if (message is ObjectProtocol.ShareWith(var original)) Answer(asker, (object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(Id));
         else base.Say(message, asker);
     }
@@ -54,7 +57,7 @@ internal sealed class LoopObject : LoopReplica
         base.Left(peer);
     }
 
-    /// <summary>The journal has what was taken from <see cref="LocalObject.TakeUnstored"/>.</summary>
+    /// <summary>Reports that the journal has stored the entries from <see cref="LocalObject.TakeUnstored"/>.</summary>
     public void Stored(IReadOnlyList<JournalEntry> entries)
     {
         _isInCommit = true;
@@ -78,9 +81,10 @@ internal sealed class LoopObject : LoopReplica
         switch (effect)
         {
             case ObjectEffect.ArmTimer(var timer, var after): _timers.Arm(timer, after); break;
-            case ObjectEffect.AskAgain when _isInCommit: Loop.Post(AskAgain); break;   // a call goes on at once when it is answered
+            // An answered call continues inline, which must not happen during a commit.
+            case ObjectEffect.AskAgain when _isInCommit: Loop.Post(AskAgain); break;
             case ObjectEffect.Gossip(var judged, _): Gossip(judged); break;
-            case ObjectEffect.Grew: break;   // LoopObjects tells them when all objects have heard of the commit
+            case ObjectEffect.Grew: break;   // The dependent objects are notified later, after all objects have processed the commit.
             case ObjectEffect.RetryDeferred: Advance(new SyncInput.RetryDeferred(Loop.Now)); break;
             case ObjectEffect.Seek: Seek(); break;
             case ObjectEffect.Store:
@@ -109,7 +113,7 @@ internal sealed class LoopObject : LoopReplica
         }
     }
 
-    // It is looked for as long as the peer runs.
+    // Requests the object from peers without a timeout, for as long as this peer runs.
     private void Seek()
     {
         if (!Objects.AreAlone) Carry(_sync.Seek(within: null, Loop.Now));

@@ -13,7 +13,8 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>The objects of a tab: opens them when they are first asked for, and stores what all of them have admitted as one commit.</summary>
+/// <summary>Holds the open objects of a peer. It opens each object on first use, and stores the new entries of all objects in one commit.</summary>
+/// <remarks>Use it only on the event loop.</remarks>
 internal sealed class LoopObjects(
     IJournal journal,
     SecretKey identity,
@@ -25,13 +26,15 @@ internal sealed class LoopObjects(
     Action<string> note) : IForeignObjects
 {
     private readonly Dictionary<ContentHash, LoopReplica> _open = [];
-    private readonly Dictionary<ContentHash, HashSet<LoopReplica>> _observers = [];   // by the object that they are judged by
-    private readonly HashSet<ContentHash> _forOthers = [];   // looked for only since objects are judged by them
+    // Maps an object to the objects that depend on it for validation.
+    private readonly Dictionary<ContentHash, HashSet<LoopReplica>> _observers = [];
+    private readonly HashSet<ContentHash> _forOthers = [];   // These objects are open only because other objects depend on them.
     private readonly HashSet<LoopObject> _toStore = [];
-    private readonly List<TaskCompletionSource<Reject?>> _waiting = [];   // one for each: those who wait for one task go on in the wrong order
-    private readonly HashSet<CallWrites> _writers = [];   // calls whose entries are in the next commit
+    // Each waiter has its own task, because the waiters of a shared task would continue in the wrong order.
+    private readonly List<TaskCompletionSource<Reject?>> _waiting = [];
+    private readonly HashSet<CallWrites> _writers = [];   // The calls whose entries are in the next commit.
     private readonly HashSet<CallWrites> _pieceWriters = [];
-    private readonly Dictionary<ContentHash, int> _expected = [];   // with the most pieces that each may have
+    private readonly Dictionary<ContentHash, int> _expected = [];   // The attachments that are being fetched, each with its maximum number of pieces.
     private bool _isClosingSoon;
 
     public IJournal Journal => journal;
@@ -50,15 +53,15 @@ internal sealed class LoopObjects(
 
     public VerifySignatures? Verify => verify;
 
-    /// <summary>To whom they are offered.</summary>
+    /// <summary>The allow list of each object.</summary>
     public LoopAudiences Audiences { get; } = new(journal);
 
-    /// <summary>Room for entries that wait, which all of them share.</summary>
+    /// <summary>The memory budget for pending entries, which all objects share.</summary>
     public WaitingRoom WaitingRoom { get; } = new(environment.Sync.WaitingBytesOfAllMax);
 
     public TypeRegistry Types => types;
 
-    /// <summary>Surroundings of their machines.</summary>
+    /// <summary>The services and callbacks that the state machines of all objects use.</summary>
     public ReplicaSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsAlone = AreAlone,
@@ -71,10 +74,12 @@ internal sealed class LoopObjects(
 
     public IReadOnlyCollection<LoopReplica> Open => _open.Values;
 
-    /// <summary>The latest entries that were written here since the start.</summary>
+    /// <summary>The most recent entries that this peer has written since it started.</summary>
     public BoundedSet<ContentHash> Written { get; } = new(WrittenMax);
 
-    /// <summary>The journal has refused something: whoever synced it has to begin anew, when there may be room again.</summary>
+    /// <summary>
+    /// Raised when the journal has refused a commit. The sessions must then sync the lost entries again, after a pause in which space may be freed.
+    /// </summary>
     public event Action<Reject>? Refused;
 
     /// <inheritdoc cref="ReplicaSetup.MayName"/>
@@ -83,17 +88,17 @@ internal sealed class LoopObjects(
     /// <inheritdoc cref="ReplicaSetup.WriterOf"/>
     public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
 
-    /// <summary>Told of an object that has grown, or has heard from a peer.</summary>
+    /// <summary>Called with the id of an object after a sync input, such as new entries or a message from a peer.</summary>
     public Action<ContentHash>? Moved { get; set; }
 
     public void Note(string what) => note(what);
 
-    /// <summary>Notes the exception of a call, with the stack trace that its caller does not get.</summary>
+    /// <summary>Logs the exception of a call with its stack trace, which the caller does not receive.</summary>
     public void CallFailed(Exception failure) => note($"a call failed: {failure}");
 
     // Opening and deleting
 
-    /// <summary>The object, which somebody here wants for itself, and not only to judge another one by it.</summary>
+    /// <summary>Opens an object for its own sake, so that it stays open even when no other object depends on it.</summary>
     public LoopReplica Follow(ContentHash id)
     {
         _forOthers.Remove(id);
@@ -101,7 +106,7 @@ internal sealed class LoopObjects(
         return Get(id);
     }
 
-    /// <summary>The object; one of which nothing is here is looked for from then on.</summary>
+    /// <summary>Returns an object, and opens it if necessary. An object that is not stored is requested from peers from now on.</summary>
     public LoopReplica Get(ContentHash id)
     {
         if (_open.TryGetValue(id, out var known))
@@ -117,13 +122,13 @@ internal sealed class LoopObjects(
         return made;
     }
 
-    /// <summary>The object if something of it is here, or it is looked for.</summary>
+    /// <summary>Returns an object that is stored or open, and opens it if necessary. Returns null for any other object.</summary>
     public LoopReplica? Find(ContentHash id) => Has(id) ? Get(id) : null;
 
-    /// <summary>Whether something of the object is here, or it is looked for.</summary>
+    /// <summary>Returns whether an object is stored or open. An open object may still be waiting for its first entry.</summary>
     public bool Has(ContentHash id) => _open.ContainsKey(id) || journal.Contains(id, id);
 
-    /// <summary>Takes a part of an object, in place of another one if there is one; null, or why not.</summary>
+    /// <summary>Requests a partial copy of an object, which replaces any earlier partial copy. Returns the error, or null on success.</summary>
     public Reject? Take(ContentHash id, PartTerms terms)
     {
         bool isPart = _open.TryGetValue(id, out var open) && open is LoopPart;
@@ -135,7 +140,9 @@ internal sealed class LoopObjects(
         return null;
     }
 
-    /// <summary>Shares an object with a version of the TypeScript original, where its log does not tell; null, or why not.</summary>
+    /// <summary>
+    /// Sets the TypeScript version that an object is shared with, for a log that does not reveal the version. Returns the error, or null on success.
+    /// </summary>
     public ObjectProtocol.Refused? ShareWith(LoopObject one, string original)
     {
         if (Commit() is { } failed) return new(failed);
@@ -145,7 +152,7 @@ internal sealed class LoopObjects(
         return null;
     }
 
-    /// <summary>Deletes the entries of an object, and what stands on them; null, or why not.</summary>
+    /// <summary>Deletes the entries of an object, and the settings that depend on them. Returns the error, or null on success.</summary>
     public Reject? Drop(ContentHash id)
     {
         Commit();
@@ -163,7 +170,9 @@ internal sealed class LoopObjects(
         });
     }
 
-    /// <summary>Has the stored parts kept up, and looks for what was joined and has not come yet. Other objects are opened when they are needed.</summary>
+    /// <summary>
+    /// Opens the partial copies, so that they stay in sync, and the joined objects that have not arrived yet. Other objects are opened on demand.
+    /// </summary>
     public void OpenOwed()
     {
         foreach (var id in StoredPart.All(journal)) Get(id);
@@ -177,8 +186,8 @@ internal sealed class LoopObjects(
         return obj is not null;
     }
 
-    /// <summary>Keeps the objects that one is judged by here, too, and looks for them.</summary>
-    // Anybody may name any number of them in a set that is open to all: what is judged by one more waits.
+    /// <summary>Opens the objects that an object depends on for validation, and requests the missing ones from peers.</summary>
+    // The number is limited, because any writer of a public set can name any number of objects. Entries that depend on an object over the limit wait.
     public void Observe(LoopReplica observer)
     {
         foreach (var id in observer.References)
@@ -198,7 +207,7 @@ internal sealed class LoopObjects(
         }
     }
 
-    /// <summary>Nothing more comes of any object.</summary>
+    /// <summary>Closes all objects, and fails their waiting requests with the given reason.</summary>
     public void End(Reject why)
     {
         foreach (var one in _open.Values.ToArray()) one.End(why);
@@ -208,7 +217,7 @@ internal sealed class LoopObjects(
 
     // Committing
 
-    /// <summary>Changes the store; null, or why it has refused.</summary>
+    /// <summary>Runs a change of the store. Returns the error if the journal refuses the change, or null on success.</summary>
     public static Reject? TryStore(Action change)
     {
         try
@@ -222,23 +231,23 @@ internal sealed class LoopObjects(
         }
     }
 
-    /// <summary>The object has admitted something that the journal is to have with the next commit.</summary>
+    /// <summary>Marks an object as having new entries for the next commit.</summary>
     public void ToStore(LoopObject grown) => _toStore.Add(grown);
 
-    /// <summary>Entries were written here, and admitted.</summary>
+    /// <summary>Records that entries were written locally and passed validation.</summary>
     /// <param name="into">The object.</param>
-    /// <param name="entries">The entries.</param>
-    /// <param name="by">The asker; null for upkeep.</param>
+    /// <param name="entries">The ids of the entries.</param>
+    /// <param name="by">The sender of the request; null for background maintenance.</param>
     public void Wrote(LoopReplica into, IReadOnlyList<ContentHash> entries, object? by)
     {
         bool isAttachment = IsAttachment(into);
         if (!isAttachment) for (int i = 0; i < entries.Count; i++) Written.Add(entries[i]);
         if (CallWrites.Of(by) is not { } call) return;
         call.Wrote();
-        if (into is LoopObject) (isAttachment ? _pieceWriters : _writers).Add(call);   // a part has stored them by now
+        if (into is LoopObject) (isAttachment ? _pieceWriters : _writers).Add(call);   // A partial copy has already stored its entries.
     }
 
-    /// <summary>Done when all is stored that has been admitted by now; answers why it could not be.</summary>
+    /// <summary>Waits until all entries that have been accepted so far are stored. Returns the error of the commit, or null on success.</summary>
     public Task<Reject?> StoredAsync()
     {
         if (_toStore.Count == 0) return Task.FromResult<Reject?>(null);
@@ -248,7 +257,7 @@ internal sealed class LoopObjects(
         return told.Task;
     }
 
-    /// <summary>Stores all that was admitted since the last time; null, or why it could not be.</summary>
+    /// <summary>Stores all entries that were accepted since the last commit. Returns the error, or null on success.</summary>
     public Reject? Commit()
     {
         while (_toStore.Count > 0 || _waiting.Count > 0)
@@ -268,44 +277,46 @@ internal sealed class LoopObjects(
         return null;
     }
 
-    // Attachments are committed apart from other objects, and closed when they are idle, because a page can have thousands.
-    // Their topics are quiet: a session opens them only on request.
+    // Attachments are committed separately from other objects, and are closed when idle, because a page can have thousands of them.
+    // Their topics are called quiet, because sessions do not announce them.
 
-    /// <summary>The journal has refused pieces. Other objects and connections go on.</summary>
+    /// <summary>Raised when the journal has refused pieces of attachments. Other objects and the connections are not affected.</summary>
     public event Action? RefusedPieces;
 
-    /// <summary>See <see cref="CutOff"/>.</summary>
+    /// <summary>Raised by <see cref="CutOff"/> with the id of an attachment that has lost pieces.</summary>
     public event Action<ContentHash>? LostPieces;
 
     /// <inheritdoc cref="PeerEnvironment.PieceWithin"/>
     public TimeSpan PieceWithin => AreAlone ? TimeSpan.Zero : environment.PieceWithin;
 
-    /// <summary>The journal has lost the last pieces of an attachment.</summary>
+    /// <summary>Closes or reloads an attachment after the journal has discarded its last pieces because of damage.</summary>
     public void CutOff(ContentHash id)
     {
         LostPieces?.Invoke(id);
         if (!_open.TryGetValue(id, out var open)) return;
-        if (open is LoopObject grown) _toStore.Remove(grown);   // these build on what is lost
+        if (open is LoopObject grown) _toStore.Remove(grown);   // Its pending pieces follow the lost pieces, so they cannot be stored.
         ReadAgain(open, new(RejectCode.NotStored, "a piece of the attachment is damaged"));
     }
 
     public bool IsQuiet(ContentHash id) => Quiet.Contains(id) || _expected.ContainsKey(id);
 
-    /// <summary>The object of a first entry that was made here.</summary>
+    /// <summary>Opens the object for a create entry that was made on this device.</summary>
     public LoopReplica Begin(Entry create)
     {
-        if (QuietObjects.Fits(create, Pieces.CountMax)) Quiet.Add(create.Hash);   // before peers are asked for it
+        // Mark an attachment before opening it, so that peers are not asked for it.
+        if (QuietObjects.Fits(create, Pieces.CountMax)) Quiet.Add(create.Hash);
         return Follow(create.Hash);
     }
 
-    /// <summary>An attachment. One of which nothing is here is open to peers until <see cref="EndExpecting"/>, and none is asked for it.</summary>
+    /// <summary>Opens an attachment that is about to be fetched.</summary>
+    /// <remarks>If the attachment is not stored, peers can supply it until <see cref="EndExpecting"/>, but this method asks no peer for it.</remarks>
     public LoopReplica Expect(ContentHash id, int piecesMax)
     {
         if (!Has(id) || _expected.ContainsKey(id)) _expected[id] = piecesMax;
         return Get(id);
     }
 
-    /// <summary>Forgets an expected attachment if nothing of it has come.</summary>
+    /// <summary>Stops expecting an attachment, and closes it if none of its entries has arrived.</summary>
     public void EndExpecting(ContentHash id)
     {
         if (!_expected.ContainsKey(id)) return;
@@ -313,15 +324,15 @@ internal sealed class LoopObjects(
         {
             _open.Remove(id);
             sought.End(new(RejectCode.Declined, "the attachment is not looked for any more"));
-            Offer(sought);   // sessions leave it
+            Offer(sought);   // The sessions see that the attachment is gone, and leave its topic.
         }
         _expected.Remove(id);
     }
 
-    /// <summary>Whether a first entry that a peer has shown is what was looked for.</summary>
+    /// <summary>Returns false if an attachment is expected under this id, and the create entry is not an attachment of the allowed size.</summary>
     public bool IsAsExpected(Entry create) => !_expected.TryGetValue(create.Hash, out int piecesMax) || QuietObjects.Fits(create, piecesMax);
 
-    /// <summary>An object was loaded, or has its first entry.</summary>
+    /// <summary>Registers an object as an attachment if it is one. Call it when the object is loaded, or gets its create entry.</summary>
     public void NoteIfQuiet(LoopObject one)
     {
         if (one.Object is not AttachmentObject) return;
@@ -360,7 +371,8 @@ internal sealed class LoopObjects(
         foreach (var observer in observers) observer.Machine.ReferencesGrew();
     }
 
-    // What is in memory is ahead of the journal. What was only looked for still is.
+    // Closes an object, for example because its state in memory is ahead of the journal.
+    // The object is reopened at once if it is still being requested from peers, or has subscribers.
     private void ReadAgain(LoopReplica lost, Reject why)
     {
         _open.Remove(lost.Id);
@@ -369,10 +381,11 @@ internal sealed class LoopObjects(
         lost.End(why);
         if (!lost.IsSought && listening.Count == 0) return;
         var again = Get(lost.Id);
-        foreach (var (subscriber, subscribe) in listening) again.Say(subscribe, subscriber);   // nobody was told of what is not stored
+        // The subscriptions can continue, because unstored entries were never reported.
+        foreach (var (subscriber, subscribe) in listening) again.Say(subscribe, subscriber);
     }
 
-    // What nobody has shown is looked for no longer when the last object is gone that is judged by it.
+    // Removes a dependency. An object that has not arrived, and was only open as a dependency, is closed with its last dependent.
     private void Forget(ContentHash id, LoopReplica observer)
     {
         _observers[id].Remove(observer);
@@ -381,10 +394,10 @@ internal sealed class LoopObjects(
         if (!_forOthers.Remove(id) || !_open.TryGetValue(id, out var sought) || sought.IsHere) return;
         _open.Remove(id);
         sought.End(new(RejectCode.Declined, "nothing here is judged by the object any more"));
-        offer(sought);   // sessions leave it
+        offer(sought);   // The sessions see that the object is gone, and leave its topic.
     }
 
-    // False if none has grown.
+    // Returns false if no attachment has new entries.
     private bool CommitAttachments()
     {
         if (!_toStore.Any(IsAttachment)) return false;
@@ -418,9 +431,9 @@ internal sealed class LoopObjects(
 
     private static bool IsAttachment(LoopReplica one) => one is LoopObject { Object: AttachmentObject };
 
-    private const int WrittenMax = 16_384;   // of older ones a page's log does not say that they are its own
+    private const int WrittenMax = 16_384;   // A page's log does not mark older entries as its own.
     private const int ObservedMax = 64;
     private const int ObservedByAllMax = 4096;
-    private const int OpenAttachmentsMax = 16;   // so many may stay open unused
+    private const int OpenAttachmentsMax = 16;   // Up to this many attachments stay open even when they are idle.
     private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(2);
 }

@@ -9,8 +9,8 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>Replica of one object on the event loop, all of it or a part: carries out the effects that both have.</summary>
-/// <remarks>An asker is a call's <see cref="TaskCompletionSource{TResult}"/>, or a <see cref="ChangeReader"/>.</remarks>
+/// <summary>The base class that drives one object on the event loop. It executes the effects that full and partial copies have in common.</summary>
+/// <remarks>The sender of a request is either the <see cref="TaskCompletionSource{TResult}"/> of a call, or a <see cref="ChangeReader"/>.</remarks>
 internal abstract class LoopReplica
 {
     private readonly Dictionary<PeerId, ISyncLink> _peers = [];
@@ -29,38 +29,40 @@ internal abstract class LoopReplica
 
     public string Topic { get; }
 
-    /// <summary>Makes its decisions.</summary>
+    /// <summary>The state machine that makes the decisions for this object.</summary>
     public abstract ReplicaMachine Machine { get; }
 
-    /// <summary>The object with its log; null before there is something to show of a part.</summary>
+    /// <summary>The object with its log; null while a partial copy has no data yet.</summary>
     public virtual LocalObject? Local => Machine.Local;
 
-    /// <summary>The object under its type's rules; null until something of it is here.</summary>
+    /// <summary>The instance of the object's data type; null until the create entry has arrived.</summary>
     public ReplicatedObject? Object => Local?.Replica.Object;
 
-    /// <summary>The objects that it is judged by.</summary>
+    /// <summary>The objects that this object depends on for validation, such as its permissions.</summary>
     public IEnumerable<ContentHash> References => Local?.Replica.References ?? [];
 
-    /// <summary>Those of <see cref="References"/> that are kept beside it.</summary>
+    /// <summary>The <see cref="References"/> that are held open for this object.</summary>
     public HashSet<ContentHash> Observed { get; } = [];
 
     public bool IsHere => Local?.Durable.Count > 0;
 
     public bool HasPeers => _peers.Count > 0;
 
-    /// <summary>Whether it was asked for since the last look for idle objects.</summary>
+    /// <summary>Whether the object was used since the last scan for idle objects.</summary>
     public bool WasUsed { get; set; } = true;
 
-    /// <summary>Whether peers are asked for it. Nobody has what was made here and is not stored yet.</summary>
+    /// <summary>
+    /// Whether the object is being requested from peers. A new local object is not requested, even before it is stored, because no peer has it.
+    /// </summary>
     public virtual bool IsSought => !IsHere;
 
-    /// <summary>Something of <see cref="ObjectProtocol"/> is said to the object.</summary>
+    /// <summary>Handles a request of <see cref="ObjectProtocol"/>, and sends the response to <paramref name="asker"/>.</summary>
     public virtual void Say(object message, object asker)
     {
         if (message is ObjectProtocol.GetProgress) Answer(asker, AskProgress(null));
         else if (message is ObjectProtocol.GetProgressWith(var keys)) Answer(asker, AskProgress(keys));
         else if (message is ObjectProtocol.AwaitProgress question) _waiters.Add(question, asker);
-        else if (!Machine.Say(message, asker)) throw new UnreachableException(message.GetType().Name);   // a new message must be understood there
+        else if (!Machine.Say(message, asker)) throw new UnreachableException(message.GetType().Name);   // The machine must handle every new message.
     }
 
     public void Joined(ISyncLink link)
@@ -77,7 +79,7 @@ internal abstract class LoopReplica
 
     public void Arrived(PeerId peer, ReadOnlyMemory<byte> message) => Advance(new SyncInput.MessageArrived(peer, message, Loop.Now));
 
-    /// <summary>Nothing more comes of the object: it is read again from the journal, or the peer has stopped.</summary>
+    /// <summary>Closes the object, for example because it is reloaded or deleted, or because the peer has stopped.</summary>
     public virtual void End(Reject why)
     {
         _isOver = true;
@@ -89,17 +91,20 @@ internal abstract class LoopReplica
 
     protected EventLoop Loop => Objects.Loop;
 
-    /// <summary>The progress with the peers that have these key ids; null for all peers, which a part always counts.</summary>
+    /// <summary>
+    /// Returns the sync progress with the peers that have the given key ids, or with all peers for null. A partial copy always counts all peers.
+    /// </summary>
     protected abstract SyncProgress AskProgress(ContentHash[]? keys);
 
-    /// <summary>Gives an input to the sync, and carries out what comes of it.</summary>
+    /// <summary>Passes an input to the sync state machine, and executes the resulting effects.</summary>
     protected abstract void Step(SyncInput input);
 
     protected void Advance(SyncInput input)
     {
         if (!_isOver) Step(input);
         if (input is not (SyncInput.TimerFired or SyncInput.Drained)) Objects.Moved?.Invoke(Id);
-        if (!_waiters.IsEmpty) Loop.Post(() => AnswerWaiters(isTimeUp: false));   // a call goes on at once when it is answered, so not within a step
+        // Answer later, because an answered call continues inline, which must not happen within a step.
+        if (!_waiters.IsEmpty) Loop.Post(() => AnswerWaiters(isTimeUp: false));
     }
 
     protected virtual void CarryOut(ObjectEffect effect)
@@ -108,12 +113,13 @@ internal abstract class LoopReplica
         {
             case ObjectEffect.Answer(var to, var message): Answer(to, message); break;
             case ObjectEffect.AskAgain: AskAgain(); break;
-            case ObjectEffect.GiveUp: break;   // the object stays open
-            case ObjectEffect.RefuseSoon(var to, var refusal): Answer(to, refusal); break;   // on one thread nothing is on its way
+            case ObjectEffect.GiveUp: break;   // The object stays open.
+            // No local write can be in transit on one thread.
+            case ObjectEffect.RefuseSoon(var to, var refusal): Answer(to, refusal); break;
             case ObjectEffect.Tell(ChangeReader to, var change): to.Changes.Writer.TryWrite(change); break;
             case ObjectEffect.Warn(var what): Objects.Note($"object {Id.Short}: {what}"); break;
             case ObjectEffect.Wrote(var entries, var by): Objects.Wrote(this, entries, by); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
@@ -126,7 +132,7 @@ internal abstract class LoopReplica
             case SyncEffect.Issue(var what): Objects.Note($"object {Id.Short}: {what}"); break;
             case SyncEffect.Misbehaved(var peer, var why, var charge): _peers.GetValueOrDefault(peer)?.Charge(why, charge); break;
             case SyncEffect.Send(var peer, var message): Send(peer, message); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
@@ -156,7 +162,7 @@ internal abstract class LoopReplica
         if (!_isOver) _waiters.Answer(isTimeUp);
     }
 
-    // Entries that are not stored yet stay out of the answer: they are told as a change later.
+    // The query excludes entries that are not stored yet, because they are reported as a change later.
     private void AskFirst(ChangeReader reader)
     {
         if (reader.First is { } first) Say(new ObjectProtocol.Ask(first, Local!.HasUnstored ? Local.Durable.Frontier : null), reader);

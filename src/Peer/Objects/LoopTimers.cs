@@ -1,14 +1,14 @@
 namespace Hhs.Peer.Objects;
 
-/// <summary>Named timers of one machine on the event loop.</summary>
-/// <param name="loop">The loop.</param>
-/// <param name="fired">Called with a timer that has run out.</param>
-/// <typeparam name="T">Name of a timer.</typeparam>
+/// <summary>The named timers of one state machine on the event loop.</summary>
+/// <param name="loop">The event loop.</param>
+/// <param name="fired">Called with the name of a timer that has expired.</param>
+/// <typeparam name="T">The type that names a timer.</typeparam>
 internal sealed class LoopTimers<T>(EventLoop loop, Action<T> fired) where T : notnull
 {
     private readonly Dictionary<T, IDisposable> _armed = [];
 
-    /// <summary>Arms a timer, in the place of one with the same name.</summary>
+    /// <summary>Starts a timer, which replaces a running timer with the same name.</summary>
     public void Arm(T timer, TimeSpan after)
     {
         Cancel(timer);

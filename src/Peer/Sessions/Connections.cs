@@ -11,16 +11,18 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Makes a connection to an address.</summary>
+/// <summary>Opens a connection to an address.</summary>
 internal delegate Task<IFrames> Connect(Uri address);
 
-/// <summary>State of the connection to a peer that the tab stays connected to.</summary>
-/// <param name="Address">Where it is, and who it must prove to be.</param>
-/// <param name="IsConnected">Whether this address has led to a connection that is open.</param>
-/// <param name="Trouble">Why the last attempt failed, or why an object cannot be synced with the connected peer; null where nothing is wrong.</param>
+/// <summary>The state of the connection to a peer that this device stays connected to.</summary>
+/// <param name="Address">The peer's address, with the id of the key that the peer must prove to have.</param>
+/// <param name="IsConnected">Whether a connection to this address is open.</param>
+/// <param name="Trouble">The reason why the last attempt failed, or why an object cannot sync with the connected peer; null if there is no problem.</param>
 public sealed record PeerState(string Address, bool IsConnected, string? Trouble);
 
-/// <summary>The connections of a tab: those that its <see cref="Dialler"/> asks for, and others that come.</summary>
+/// <summary>
+/// Manages the sessions of a peer on the event loop: the outgoing connections that its <see cref="Dialler"/> requests, and incoming connections.
+/// </summary>
 internal sealed class Connections
 {
     private readonly EventLoop _loop;
@@ -32,11 +34,12 @@ internal sealed class Connections
     private readonly List<Session> _sessions = [];
     private int _made;
 
-    /// <param name="objects">What there is to sync.</param>
-    /// <param name="connect">Makes connections.</param>
-    /// <param name="settings">Bounds and paces of dialling.</param>
-    /// <param name="clock">The wall clock, where members are introduced to one another; null where they are not.</param>
-    /// <param name="changed">Told when one has opened or ended.</param>
+    /// <summary>Creates the dialler, and starts peer exchange if there is a clock.</summary>
+    /// <param name="objects">The objects to sync.</param>
+    /// <param name="connect">Opens a connection to an address.</param>
+    /// <param name="settings">The limits and intervals of dialling.</param>
+    /// <param name="clock">The wall clock for peer exchange; null to turn peer exchange off.</param>
+    /// <param name="changed">Called when a connection has opened or closed, or its status has changed.</param>
     public Connections(LoopObjects objects, Connect connect, DialSettings settings, TimeProvider? clock, Action changed)
     {
         (_loop, _objects, _connect, _changed, Instance) = (objects.Loop, objects, connect, changed, NodeInstance.Make(objects.Random));
@@ -55,20 +58,20 @@ internal sealed class Connections
 
     public LoopObjects Objects => _objects;
 
-    /// <summary>Which of those who have the key this is.</summary>
+    /// <summary>A random id that distinguishes this peer from other running peers with the same key.</summary>
     public NodeInstance Instance { get; }
 
     public LoopPeerExchange? Introductions { get; }
 
-    /// <summary>Null until presence is used, here or by a peer.</summary>
+    /// <summary>The presence driver; null until this peer or a remote peer uses presence.</summary>
     public LoopPresence? Presence { get; private set; }
 
-    /// <summary>Whether there are connections: a switch for who wants to be left alone.</summary>
+    /// <summary>Whether connections are allowed. It is false after the app or page has switched to offline.</summary>
     public bool IsOnline => _dialler.Machine.IsOnline;
 
     public IReadOnlyList<Session> Sessions => _sessions;
 
-    /// <summary>How the peers stand that it stays connected to. Anybody may ask.</summary>
+    /// <summary>The connection state of each peer that this peer stays connected to. Any thread may read it.</summary>
     public IReadOnlyList<PeerState> States { get; private set; } = [];
 
     public LoopPresence UsePresence() => Presence ??= new(this);
@@ -76,17 +79,17 @@ internal sealed class Connections
     public LoopDialler NewDialler(Action<Destination> dial, Func<PeerId, ILink?> find) =>
         new(_loop, new(_objects.Identity.KeyId, Instance, _settings, _objects.Random), dial, find);
 
-    /// <summary>The peers of these that take part in an object.</summary>
+    /// <summary>Returns the addresses of the permanent peers that are connected and sync an object.</summary>
     public IReadOnlyList<PeerAddress> WhoHas(ContentHash id) =>
         [.. Kept.Where(target => SessionWith(target)?.Has(id.ToString()) == true).Select(target => PeerAddress.Of(target.Where))];
 
     /// <summary>Stays connected to a peer from now on.</summary>
     public void Add(PeerAddress address) => Change((dialler, now) => dialler.Keep(address.ToDestination(), now));
 
-    /// <summary>Forgets a peer.</summary>
+    /// <summary>Stops dialling a peer.</summary>
     public void Remove(PeerAddress address) => Change((dialler, _) => dialler.Forget(address.ToDestination()));
 
-    /// <summary>Takes a connection that somebody else has made.</summary>
+    /// <summary>Starts a session on a connection that the dialler did not open. While offline, it closes the connection.</summary>
     public void Take(IFrames frames, Way way)
     {
         if (!IsOnline)
@@ -99,15 +102,17 @@ internal sealed class Connections
         Begin(id, frames, way, []);
     }
 
-    /// <summary>Takes somebody who has called through a relay. He may be anybody: he is asked for nothing but what is looked for here.</summary>
+    /// <summary>
+    /// Starts a session with a caller from a blind relay. The caller may be a stranger, so it is asked only for the objects that this peer is missing.
+    /// </summary>
     public void TakeCaller(IFrames frames) =>
         Take(frames, new(null) { IsThroughDoor = true, Wanted = [.. _objects.Open.Where(open => open.IsSought).Select(open => open.Topic)] });
 
-    /// <summary>The other end of a session is known: the session is admitted or closed.</summary>
+    /// <summary>Reports that the remote peer of a session has proved its key. The dialler then admits or closes the session.</summary>
     public void Identified(Session made, NodeInstance? instance, bool takesIntroductions) =>
         _dialler.Do((dialler, now) => dialler.Identified(made.Peer, made.Remote!.KeyId, instance, made.Way.IsThroughDoor && takesIntroductions, now));
 
-    /// <summary>A session is open, or its peer takes part in one more object.</summary>
+    /// <summary>Reports that a session has opened, or that its remote peer has joined another object.</summary>
     public void Joined(Session session)
     {
         if (session.TakesVisits) PeerJoined?.Invoke(session.Remote!.KeyId);
@@ -126,17 +131,17 @@ internal sealed class Connections
         if (isOnline) Introductions?.DialNow();
     }
 
-    /// <summary>Whether somebody is being dialled for whom it is not known yet whether that works.</summary>
+    /// <summary>Whether a connection attempt to a permanent peer is still in progress.</summary>
     public bool IsDialling => Kept.Any(target => target.IsUnderWay && !_sessions.Exists(session => session.Peer == target.Session && session.IsOpen));
 
-    /// <summary>The network may be back.</summary>
+    /// <summary>Dials without waiting for the back-off. Call it when the network may be available again.</summary>
     public void DialNow()
     {
         _dialler.Do((dialler, now) => dialler.Woken(now));
         Introductions?.DialNow();
     }
 
-    /// <summary>An object is here or is looked for from now on, or is offered to others than before.</summary>
+    /// <summary>Updates all sessions after an object was opened or deleted, or its allow list has changed.</summary>
     public void Offer(ContentHash id)
     {
         foreach (var session in _sessions.ToArray())
@@ -153,18 +158,19 @@ internal sealed class Connections
     /// <summary>See <see cref="Dialler.Rest"/>.</summary>
     public void Rest(Reject why) => _dialler.Do((dialler, now) => dialler.Rest(why, now));
 
-    /// <summary>A connection has opened, ended, or has something to say of its peer.</summary>
+    /// <summary>Rebuilds <see cref="States"/> and notifies the owner, after a connection has opened or closed, or its status has changed.</summary>
     public void Changed()
     {
         States = [.. from target in Kept
-                     let open = _sessions.Find(session => session.IsOpen && session.Peer == target.Session)   // another address of the key may work
+                     // Match by session and not by key, because another address with the same key may work.
+                     let open = _sessions.Find(session => session.IsOpen && session.Peer == target.Session)
                      select new PeerState($"{PeerAddress.Of(target.Where)}", open is not null, open is null ? target.Trouble : open.Note)];
         _changed();
     }
 
     private IReadOnlyList<DialTarget> Kept => _dialler.Machine.Kept;
 
-    // Whichever side has dialled.
+    // Finds an open session with the target's key, regardless of which side dialled.
     private Session? SessionWith(DialTarget target) => _sessions.Find(session => session.IsOpen && session.Remote!.KeyId == target.Where.KeyId);
 
     private bool IsSought(ContentHash id) => !_objects.IsQuiet(id) && _objects.Open.Any(open => open.Id == id && open.IsSought);
@@ -202,7 +208,7 @@ internal sealed class Connections
 
     private void OnFailed(Destination where, string why)
     {
-        // A browser does not tell what the relay has answered.
+        // A browser does not reveal the relay's response, so the message names both possible causes.
         if (RelayedAddress.IsDoor(where.Endpoint)) why = "the peer behind this relay is offline, or the relay does not answer";
         _dialler.Do((dialler, now) => dialler.Failed(where, $"{where.Endpoint} cannot be reached: {why}", now));
         if (Kept.Any(target => target.Where == where)) Changed();

@@ -1,13 +1,15 @@
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Guard of the order of a machine's effects, where carrying one out can give the machine its next input.</summary>
-/// <param name="take">Takes the next effect; null if none waits.</param>
-/// <param name="carryOut">Carries one out.</param>
+/// <summary>Executes the effects of a state machine in order, even if executing an effect gives the machine another input.</summary>
+/// <param name="take">Dequeues the next effect; returns null if there is none.</param>
+/// <param name="carryOut">Executes one effect.</param>
 internal sealed class EffectPump<T>(Func<T?> take, Action<T> carryOut) where T : class
 {
     private bool _isCarryingOut;
 
-    /// <summary>Gives the machine an input. Effects that come up meanwhile have their turn after those that are there already.</summary>
+    /// <summary>
+    /// Gives the machine an input, and executes its effects. In a nested call, the new effects run after the effects that are already queued.
+    /// </summary>
     public void Do(Action input)
     {
         input();

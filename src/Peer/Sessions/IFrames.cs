@@ -5,20 +5,20 @@ namespace Hhs.Peer.Sessions;
 /// <summary>A connection that carries whole messages in order.</summary>
 internal interface IFrames
 {
-    /// <summary>Sends one; done when it has left. The next may be given before that.</summary>
+    /// <summary>Sends a frame, and completes when the frame has been sent. The next frame may be passed before then.</summary>
     Task SendAsync(ReadOnlyMemory<byte> frame);
 
-    /// <summary>The next one; null at the end.</summary>
+    /// <summary>Returns the next frame; null when the connection has closed.</summary>
     Task<byte[]?> ReceiveAsync();
 
-    /// <summary>Ends the connection.</summary>
+    /// <summary>Closes the connection.</summary>
     void Close(string why);
 }
 
-/// <summary>Connections as the event loop uses them.</summary>
+/// <summary>Extension methods that deliver the results of connection I/O on the event loop.</summary>
 internal static class FramesOnLoop
 {
-    /// <summary>Connects, and tells on the loop what came of it.</summary>
+    /// <summary>Opens a connection, and invokes one of the two callbacks on the loop.</summary>
     public static async Task DialAsync(this Connect connect, EventLoop loop, Uri address, Action<IFrames> connected, Action<string> failed)
     {
         try
@@ -32,12 +32,12 @@ internal static class FramesOnLoop
         }
     }
 
-    /// <summary>Takes what comes, until it ends.</summary>
-    /// <remarks>One frame at a time: what comes faster than it is judged waits where it comes from.</remarks>
+    /// <summary>Passes each received frame to a callback on the loop, until the connection closes.</summary>
+    /// <remarks>The next frame is read only after the previous frame has been handled, which applies back-pressure to the connection.</remarks>
     public static async Task ReceiveAllAsync(this IFrames frames, EventLoop loop, Action<byte[]> arrived, Action<Reject> ended)
     {
         Reject why = new(RejectCode.Declined, "the connection has ended");
-        await loop.NextAsync().ConfigureAwait(false);   // whoever starts it is to be done first
+        await loop.NextAsync().ConfigureAwait(false);   // Let the caller finish its work item before the first frame is handled.
         try
         {
             while (await frames.ReceiveAsync().ConfigureAwait(false) is { } frame) await loop.DoAsync(() => arrived(frame)).ConfigureAwait(false);
@@ -49,7 +49,7 @@ internal static class FramesOnLoop
         loop.Post(() => ended(why));
     }
 
-    /// <summary>Sends a frame.</summary>
+    /// <summary>Sends a frame, and then posts <paramref name="drained"/> or <paramref name="failed"/> to the loop.</summary>
     public static async Task SendAsync(this IFrames frames, EventLoop loop, ReadOnlyMemory<byte> frame, Action? drained, Action<Reject> failed)
     {
         try

@@ -5,7 +5,7 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Connection that a <see cref="Dialler"/> knows: a session with a peer, or a standby at a relay.</summary>
+/// <summary>A connection that a <see cref="Dialler"/> controls: a session with a peer, or a waiting connection to a blind relay.</summary>
 internal interface ILink
 {
     void Probe();
@@ -13,20 +13,22 @@ internal interface ILink
     void Close(Reject why);
 }
 
-/// <summary>Driver of a <see cref="Dialler"/>: carries out on the event loop what it decides.</summary>
-/// <param name="loop">Where it lives.</param>
+/// <summary>Drives a <see cref="Dialler"/> on the event loop, by executing its effects.</summary>
+/// <param name="loop">The event loop.</param>
 /// <param name="machine">The dialler.</param>
-/// <param name="dial">Begins a dial.</param>
-/// <param name="find">Finds a connection; null if it is over.</param>
+/// <param name="dial">Starts a connection attempt.</param>
+/// <param name="find">Finds a connection by its id; returns null if the connection has closed.</param>
 internal sealed class LoopDialler(EventLoop loop, Dialler machine, Action<Destination> dial, Func<PeerId, ILink?> find)
 {
     private IDisposable? _timer;
     private EffectPump<DialEffect>? _pump;
 
-    /// <summary>To be read. Inputs go through <see cref="Do"/>.</summary>
+    /// <summary>The dialler, for reading its state only. Pass inputs through <see cref="Do"/>.</summary>
     public Dialler Machine => machine;
 
-    /// <summary>Gives an input, with the time. An input that an effect causes has its effects after those that wait.</summary>
+    /// <summary>
+    /// Gives the dialler an input with the current time, and executes the effects. The effects of a nested input run after those already queued.
+    /// </summary>
     public void Do(Action<Dialler, TimeSpan> input) =>
         (_pump ??= new(() => machine.TryTake(out var effect) ? effect : null, CarryOut)).Do(() => input(machine, loop.Now));
 
@@ -43,8 +45,9 @@ internal sealed class LoopDialler(EventLoop loop, Dialler machine, Action<Destin
             case DialEffect.Dial(var where): dial(where); break;
             case DialEffect.Offer(var id, var topics): (find(id) as Session)?.Want(topics); break;
             case DialEffect.Probe(var id): find(id)?.Probe(); break;
-            case DialEffect.Reachable or DialEffect.Trouble or DialEffect.Unreached: break;   // a page has no discovery, and its status shows trouble
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            // A page has no discovery to inform, and its status already shows the errors.
+            case DialEffect.Reachable or DialEffect.Trouble or DialEffect.Unreached: break;
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 }

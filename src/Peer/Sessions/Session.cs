@@ -15,8 +15,8 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>One connection to one peer: carries out on the event loop what its <see cref="PeerSession"/> decides.</summary>
-/// <remarks>All objects are offered that the peer may have.</remarks>
+/// <summary>Drives one connection to one peer on the event loop, by executing the effects of its <see cref="PeerSession"/>.</summary>
+/// <remarks>The session offers every object whose allow list admits the remote peer.</remarks>
 internal sealed class Session : ISyncLink, IOpenTopics, ILink
 {
     private readonly Connections _owner;
@@ -33,11 +33,12 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     private TimeSpan? _openSince;
     private bool _wasOfUse;
 
-    /// <param name="owner">The connections of this tab.</param>
-    /// <param name="peer">Unique among them.</param>
+    /// <summary>Prepares the session. <see cref="Start"/> begins the handshake.</summary>
+    /// <param name="owner">The manager of all sessions.</param>
+    /// <param name="peer">The unique id of this session.</param>
     /// <param name="frames">The connection.</param>
-    /// <param name="way">How it came about.</param>
-    /// <param name="declined">What an original has declined before.</param>
+    /// <param name="way">How the connection was established.</param>
+    /// <param name="declined">The topics that the remote peer, if it runs the TypeScript version, has declined on earlier connections.</param>
     public Session(Connections owner, PeerId peer, IFrames frames, Way way, IReadOnlySet<string> declined)
     {
         (_owner, _loop, _objects, Peer, _frames, Way, _declined) = (owner, owner.Loop, owner.Objects, peer, frames, way, declined);
@@ -58,7 +59,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
 
     public PeerId Peer { get; }
 
-    /// <summary>Who is there, once that is proved.</summary>
+    /// <summary>The remote peer; null until the handshake has proved its key.</summary>
     public VerifiedPeer? Remote => _session.Remote;
 
     public bool IsOpen => _session.Phase == SessionPhase.Open;
@@ -71,10 +72,10 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     /// <summary>See <see cref="PeerSession.TakesVisits"/>.</summary>
     public bool TakesVisits => _session.TakesVisits;
 
-    /// <summary>Whether the peer takes part in an object.</summary>
+    /// <summary>Returns whether the session is open and the remote peer has joined the topic.</summary>
     public bool Has(string topic) => IsOpen && _joined.ContainsKey(topic);
 
-    /// <summary>What cannot be synced with the peer, and why; null for nothing.</summary>
+    /// <summary>A message that explains which objects cannot sync with the remote peer, and why; null if there is no problem.</summary>
     public string? Note => _misfit ?? NoRoomNote();
 
     public void Start()
@@ -85,10 +86,10 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
 
     public void Admit() => Do(() => _session.Admitted(this, _loop.Now));
 
-    /// <summary>An object is here or is looked for from now on, or is offered to others than before.</summary>
+    /// <summary>Updates the session after an object was opened or deleted, or its allow list has changed.</summary>
     public void Offer(string topic)
     {
-        // Another part of the object may have taken the place of the one that was here. The peer need not know.
+        // Another partial copy may have replaced the joined one. The session switches over without notifying the remote peer.
         if (_joined.TryGetValue(topic, out var before) && IsReplaced(before, topic))
         {
             before.Left(Peer);
@@ -97,7 +98,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         Do(() => _session.TopicsChanged([topic], _loop.Now));
     }
 
-    /// <summary>Leaves a topic and opens it again. A peer that stayed would think that all it has sent is still here.</summary>
+    /// <summary>Leaves a topic and joins it again. Otherwise the remote peer would assume that all entries that it has sent are still stored.</summary>
     public void Reopen(string topic)
     {
         _hiddenTopic = topic;
@@ -121,13 +122,13 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
 
     public void Send(string topic, ReadOnlyMemory<byte> message, Action drained) => Do(() => _session.TrySend(topic, message.Span, drained));
 
-    /// <summary>Sends presence; <paramref name="drained"/> is called when it has left, or was not sent.</summary>
+    /// <summary>Sends presence frames, and calls <paramref name="drained"/> when they have been sent or dropped.</summary>
     public void Send(IReadOnlyList<PresenceFrame> frames, Action drained) => Do(() =>
     {
         if (!_session.TrySend(frames, drained)) _loop.Post(drained);
     });
 
-    /// <summary>The network may have changed, or the device have slept: ends a connection that looks open, and through which nothing comes any more.</summary>
+    /// <summary>Checks that the remote peer still answers, and closes the connection on a timeout. Call it after a network change or a sleep.</summary>
     public void Probe() => Do(() => _session.Probe(_loop.Now));
 
     public void Charge(Reject why, int points)
@@ -138,7 +139,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         _owner.Changed();
     }
 
-    /// <summary>Asks for objects, now and again; null for all.</summary>
+    /// <summary>Requests topics from the remote peer, including topics that were requested before; null requests all topics.</summary>
     public void Want(IReadOnlyCollection<string>? topics) => Do(topics is null ? _session.Topics.WantAll : () => _session.Topics.Want(topics));
 
     /// <summary>See <see cref="PeerSession.AsSource"/>.</summary>
@@ -154,12 +155,13 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
 
     public void EndVisit(string topic, VisitKind kind) => Do(() => _session.Topics.EndVisit(topic, kind));
 
-    /// <summary>Tells the peer of a member, if he wants to know.</summary>
+    /// <summary>Sends the introduction of another peer, if the remote peer supports peer exchange.</summary>
     public void Introduce(Introduction whom) => Do(() => _session.Introduce(whom));
 
     public void Close(Reject why) => Do(() => _session.Close(why));
 
-    // A relay that gets full then has what the recovery phrase leads to, and what the page shows.
+    // The index of private objects comes first, then the open objects, then the stored objects from small to large.
+    // A relay that runs out of space then has the data that the recovery phrase needs, and the data that the page shows.
     IEnumerable<string> IOpenTopics.All
     {
         get
@@ -170,7 +172,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         }
     }
 
-    // One that is looked for, if possible.
+    // Prefers an object that this peer is still missing.
     string? IOpenTopics.First
     {
         get
@@ -195,7 +197,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
 
     private bool IsAskedFor(ContentHash id) => !_objects.IsQuiet(id) && IsOffered(id);
 
-    // What objects say while something is carried out has its turn after what is there already.
+    // If an object sends an input while an effect runs, the new effects run after the effects that are already queued.
     private void Do(Action input) => _pump.Do(input);
 
     private void CarryOut(SessionEffect effect)
@@ -219,13 +221,13 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
             case SessionEffect.Send(var frame, _, var drained): _ = _frames.SendAsync(_loop, frame, drained as Action, Close); break;
             case SessionEffect.Sought(var id): _owner.Sought?.Invoke(Remote!.KeyId, id); break;
             case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
     private void Join(string topic)
     {
-        var joined = _joined[topic] = _objects.Get(ContentHash.Parse(topic));   // opens what is stored and was not needed yet
+        var joined = _joined[topic] = _objects.Get(ContentHash.Parse(topic));   // This opens a stored object that was not needed before.
         _wasOfUse = true;
         joined.Joined(this);
         if (_objects.IsQuiet(joined.Id)) return;

@@ -2,16 +2,16 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Way in which a connection came about.</summary>
-/// <param name="Dialled">Who must be there, for the side that begins; null for the other.</param>
+/// <summary>Describes how a connection was established, and which topics to request on it.</summary>
+/// <param name="Dialled">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>
 internal sealed record Way(KeyId? Dialled)
 {
-    /// <summary>Where he was dialled; null where that is not known.</summary>
+    /// <summary>The address that was dialled; null if it is unknown.</summary>
     public string? Address { get; init; }
 
-    /// <summary>Whether a relay passes on what is said.</summary>
+    /// <summary>Whether the connection passes through a blind relay.</summary>
     public bool IsThroughDoor { get; init; }
 
-    /// <summary>What he is asked for; null for all that is offered to him.</summary>
+    /// <summary>The topics to request from the remote peer; null for all topics that are offered to that peer.</summary>
     public IReadOnlyCollection<string>? Wanted { get; init; }
 }

@@ -5,12 +5,19 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>A journal in one file that only ever grows at its end: the file system of a browser has no database, and its calls are few and slow.</summary>
+/// <summary>A journal in one append-only file. It suits a browser's file system, which has no database and only a few slow operations.</summary>
 /// <remarks>
-/// All of it is in memory, too, which answers questions. Each commit is one record, so a crash leaves all of it or nothing. What is damaged is passed over at
-/// opening, with what builds on it, and comes again from a peer. What was forgotten stays in the file until it is more than half, and the file is written anew.
-/// Pieces of attachments have a second file.
-/// Any thread may call it. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
+/// <para>
+/// The contents are also held in memory, which serves all reads. Pieces of attachments are the exception: <see cref="PieceStore"/> has a second file.
+/// Each commit is one record, so a crash stores either the whole commit or none of it.
+/// </para>
+/// <para>
+/// Opening skips damaged records and the entries that depend on them, and peers supply those entries again.
+/// Deleted data stays in the file until it makes up half of the file, which is then compacted.
+/// </para>
+/// <para>
+/// The class is thread-safe. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
+/// </para>
 /// </remarks>
 internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuarantine
 {
@@ -23,10 +30,10 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     private long _end, _forgotten;
     private bool _isDisposed;
 
-    /// <summary>Opens a store, or makes one in an empty file.</summary>
+    /// <summary>Opens a store, or creates a store in an empty file.</summary>
     /// <param name="file">The file of records.</param>
-    /// <param name="pieces">The file for pieces of attachments; without one they are entries like all others.</param>
-    /// <param name="spareBytes">Room that pieces leave to other objects.</param>
+    /// <param name="pieces">The file for pieces of attachments; null to store pieces like all other entries.</param>
+    /// <param name="spareBytes">The free space that pieces must leave for other objects.</param>
     /// <exception cref="JournalException">The file cannot be read.</exception>
     public FileJournal(IStoreFile file, IStoreFile? pieces = null, long spareBytes = 0)
     {
@@ -39,7 +46,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         Opening = new(Version, null, Quarantine);
     }
 
-    /// <summary>Size of the records beyond which it takes no more entries. Objects can still be dropped then.</summary>
+    /// <summary>The size of the live records, in bytes, above which new entries are refused. Objects can still be deleted then.</summary>
     public long BytesMax { get; init; } = long.MaxValue;
 
     /// <inheritdoc cref="PieceStore.CutOff"/>
@@ -128,7 +135,8 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     {
         using var locked = _lock.EnterScope();
         bool isSet = _memory.TryGetSetting(name, out var before);
-        if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;   // a full disk refuses even a write that changes nothing
+        // Skip an unchanged value, because a full disk would refuse even that write.
+        if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;
         Write(new StoredChange.Setting(name, value));
         Take(new StoredChange.Setting(name, value));
         ShrinkIfWorthIt();
@@ -210,7 +218,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     /// <inheritdoc/>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _memory.Settings(prefix);
 
-    /// <summary>Runs work on a file beside the store. The store stays open until the work has ended.</summary>
+    /// <summary>Runs an action on a file next to the store, and prevents the store from closing meanwhile.</summary>
     /// <exception cref="ObjectDisposedException">The store is closed.</exception>
     public void WhileOpen(Action work)
     {
@@ -232,7 +240,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     public void Write(StoredChange change) => Guard(() =>
     {
         byte[] record = change.ToRecord(_format);
-        if (_file.Length > _end) _file.Truncate(_end);   // what a write that failed has left would be read after this one
+        if (_file.Length > _end) _file.Truncate(_end);   // Remove the remains of a failed write, which would otherwise be read after this record.
         _file.Write(_end, record);
         _end += record.Length;
     });
@@ -258,7 +266,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         if (file.Length > Array.MaxLength) throw new JournalException(JournalFault.ForeignSchema, "the file is larger than any store of this program");
         byte[] all = new byte[file.Length];
         file.Read(0, all);
-        if (all.Length < FileRecord.FileHeadBytes)   // new, or a crash came at once
+        if (all.Length < FileRecord.FileHeadBytes)   // The file is new, or a crash interrupted its creation.
         {
             _format = FileRecord.New();
             file.Truncate(0);
@@ -275,7 +283,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
             Take(StoredChange.Read(body));
         }
         _end = at;
-        if (_end < all.Length) file.Truncate(_end);   // a commit that a crash has cut off
+        if (_end < all.Length) file.Truncate(_end);   // Discard a commit that a crash has cut off.
     }
 
     private void Take(StoredChange? change)
@@ -292,7 +300,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
                 _missing.RemoveSetting(name);
                 break;
             case StoredChange.Dropped(var id):
-                _forgotten += _memory.BytesOf(id);   // the room of a drop is still free after a restart
+                _forgotten += _memory.BytesOf(id);   // The space of a deleted object still counts as free after a restart.
                 _memory.Drop(id);
                 _pieces.ReplayDrop(id);
                 _missing.RemoveObject(id);
@@ -331,14 +339,16 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         foreach (var entry in batch.Entries) if (_memory.Contains(batch.ObjectId, entry.Entry)) _missing.Remove(entry.Entry);
     }
 
-    // The TypeScript version's types allow entries without predecessors. They still need the create entry, which is stored first.
+    // Returns whether the create entry of the batch's object was lost, which is always stored first.
+    // Checking predecessors is not enough, because the data types of the TypeScript version allow other entries without predecessors.
     private bool IsFirstLost(ObjectBatch batch)
     {
         if (_missing.IsEmpty || _memory.BytesOf(batch.ObjectId) > 0) return false;
         return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
     }
 
-    // The new text is written behind the old one first. A crash or failure on the way leaves the old, or both, and reading both gives the same.
+    // Compacts the file. The live records are first appended, then copied to the start, and then the file is truncated.
+    // A crash or failure in between leaves the old records, or both the old and the new records, and loading either gives the same contents.
     private void ShrinkIfWorthIt()
     {
         if (_forgotten < ShrinkBytesMin || _forgotten < _end / 2) return;
@@ -347,8 +357,8 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         foreach (var stored in _memory.Objects) live.Add(AllOf(stored.ObjectId).ToRecord(_format));
         if (!_missing.IsEmpty) live.Add(_missing.Known.ToRecord(_format));
         byte[] all = [.. live.SelectMany(record => record)];
-        if (FileRecord.FileHeadBytes + all.Length > _end) return;   // it would reach into the copy behind
-        _forgotten = 0;   // where there is no room for it, more has to be forgotten before the next attempt
+        if (FileRecord.FileHeadBytes + all.Length > _end) return;   // The copy at the start would overwrite the appended copy.
+        _forgotten = 0;   // If the disk has no space for the copy, the next attempt waits until more data is deleted.
         try
         {
             _file.Write(_end, all);
@@ -359,7 +369,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         }
         catch (IOException)
         {
-            // The file stays as long as it is: what was to be stored is.
+            // The file keeps its length. The caller's change is already stored.
         }
     }
 

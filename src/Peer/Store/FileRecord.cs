@@ -4,10 +4,10 @@ using System.Security.Cryptography;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>Framing of records in a file: the file's mark, the record's length, a checksum, the body.</summary>
+/// <summary>The framing of records in a store file. A record consists of the file's marker, the body's length, a checksum and the body.</summary>
 /// <remarks>
-/// What a crash has cut off has no right checksum, and behind a damaged record the mark shows where the next begins. The mark is random and each file's own:
-/// a peer whose entry is stored could otherwise write something into it that is taken for a record once the one around it is damaged.
+/// A record that a crash has cut off fails its checksum. After a damaged record, the marker shows where the next record starts.
+/// Each file has its own random marker. Otherwise a peer could embed a fake record in an entry, which would be loaded once the enclosing record is damaged.
 /// </remarks>
 internal sealed class FileRecord
 {
@@ -15,30 +15,30 @@ internal sealed class FileRecord
 
     private FileRecord(byte[] mark) => _mark = mark;
 
-    /// <summary>What comes before the body.</summary>
+    /// <summary>The size of a record's header in bytes.</summary>
     public const int HeadBytes = MarkBytes + 8;
 
-    /// <summary>What comes before the first record.</summary>
+    /// <summary>The size of the file's header in bytes.</summary>
     public const int FileHeadBytes = MarkBytes * 3;
 
-    /// <summary>For a new file.</summary>
+    /// <summary>Returns the framing for a new file, with a random marker.</summary>
     public static FileRecord New() => new(RandomNumberGenerator.GetBytes(MarkBytes));
 
-    /// <summary>For a file that is there; null where it is none of these.</summary>
+    /// <summary>Returns the framing of an existing file; null if the bytes are not a store file.</summary>
     public static FileRecord? Of(ReadOnlySpan<byte> all)
     {
         if (all.Length < FileHeadBytes) return null;
-        // The mark is there twice, and once more where a record follows: one copy may be damaged.
+        // One copy of the marker may be damaged. The header has two copies, and the first record has a third copy.
         ReadOnlySpan<byte> one = all.Slice(MarkBytes, MarkBytes), other = all.Slice(2 * MarkBytes, MarkBytes);
         bool isOther = !one.SequenceEqual(other) && all[FileHeadBytes..].StartsWith(other);
         if (!all.StartsWith(Name) && !one.SequenceEqual(other)) return null;
         return new(isOther ? other.ToArray() : one.ToArray());
     }
 
-    /// <summary>The first bytes of the file.</summary>
+    /// <summary>The file's header: the name of the format, and two copies of the marker.</summary>
     public byte[] FileHead => [.. Name, .. _mark, .. _mark];
 
-    /// <summary>Writes the head over the first bytes of a record, whose body is behind them already.</summary>
+    /// <summary>Fills in the header at the start of a record. The body must already follow the header.</summary>
     public void Seal(Span<byte> record)
     {
         _mark.CopyTo(record);
@@ -46,11 +46,11 @@ internal sealed class FileRecord
         BinaryPrimitives.WriteUInt32LittleEndian(record[(MarkBytes + 4)..], Checksum(record[HeadBytes..]));
     }
 
-    /// <summary>Takes the next whole record from a place on; what is damaged before it is passed over. False at the end.</summary>
-    /// <param name="all">The file.</param>
-    /// <param name="at">Where to look; then where the record ends.</param>
-    /// <param name="body">The body.</param>
-    /// <param name="isDamaged">Whether something was passed over.</param>
+    /// <summary>Reads the next valid record, skipping any damaged bytes before it. Returns false if no valid record follows.</summary>
+    /// <param name="all">The contents of the file.</param>
+    /// <param name="at">The offset at which to start. On success, it is set to the end of the record.</param>
+    /// <param name="body">The body of the record.</param>
+    /// <param name="isDamaged">Whether damaged bytes were skipped.</param>
     public bool TryTake(ReadOnlyMemory<byte> all, ref int at, out ReadOnlyMemory<byte> body, out bool isDamaged)
     {
         (body, isDamaged) = (default, false);
@@ -64,7 +64,9 @@ internal sealed class FileRecord
         return false;
     }
 
-    /// <summary>The unchecked bodies of the records in a damaged part of the file. Records whose marks are destroyed count as one.</summary>
+    /// <summary>
+    /// Returns the unverified bodies of the records in a damaged range. A record whose marker is destroyed merges with the record before it.
+    /// </summary>
     public IEnumerable<ReadOnlyMemory<byte>> BodiesIn(ReadOnlyMemory<byte> damaged)
     {
         while (!damaged.IsEmpty)

@@ -1,16 +1,16 @@
 namespace Hhs.Peer.Store;
 
-/// <summary>A file that nobody else has open. Errors: <see cref="IOException"/>, such as for a disk that is full.</summary>
+/// <summary>A file of a store, opened exclusively. Errors, such as a full disk, are thrown as <see cref="IOException"/>.</summary>
 internal interface IStoreFile : IDisposable
 {
     long Length { get; }
 
-    /// <summary>Reads from a place on, until the memory is full.</summary>
+    /// <summary>Fills the buffer with the bytes that start at the offset.</summary>
     void Read(long at, Span<byte> to);
 
-    /// <summary>Writes at a place; durable when the call returns.</summary>
+    /// <summary>Writes bytes at an offset. They are durable when the call returns.</summary>
     void Write(long at, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Cuts the file off.</summary>
+    /// <summary>Shortens the file to the given length.</summary>
     void Truncate(long length);
 }

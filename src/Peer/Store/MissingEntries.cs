@@ -4,7 +4,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>The entries that damage in a store's file has cost, until peers supply them again.</summary>
+/// <summary>Tracks the entries that were lost through damage in a store file, until peers supply them again.</summary>
 /// <remarks>
 /// Damaged bytes stay in the file, so each start finds them again, followed by the entries that peers have supplied since.
 /// The id of a lost entry comes from the remains of its record, or from a later entry that names it as a predecessor.
@@ -20,7 +20,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
 
     public bool IsEmpty => _objectByEntry.Count + _gaps.Count == 0;
 
-    /// <summary>One record for each missing entry and each gap.</summary>
+    /// <summary>One quarantine record for each missing entry and each gap.</summary>
     public IEnumerable<QuarantinedRecord> Records =>
         _gaps.Select(gap => new QuarantinedRecord(gap.ObjectId, null, "a part of the store is damaged"))
             .Concat(_objectByEntry.Select(pair => new QuarantinedRecord(pair.Value, pair.Key, "it is damaged, or builds on an entry that is")));
@@ -30,7 +30,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
 
     public int CountOf(ContentHash objectId) => _objectByEntry.Values.Count(id => id == objectId) + _gaps.Count(gap => gap.ObjectId == objectId);
 
-    /// <summary>Adds the contents of a record that does not match its checksum.</summary>
+    /// <summary>Records the contents of a record that fails its checksum as missing.</summary>
     public void AddDamaged(ReadOnlyMemory<byte> body)
     {
         switch (TryRead(body))
@@ -48,7 +48,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
         }
     }
 
-    /// <summary>Adds an entry that cannot be used, and its lost predecessors.</summary>
+    /// <summary>Records an unusable entry and its lost predecessors as missing.</summary>
     public void Add(ContentHash objectId, Header header)
     {
         var lost = header.PrevEntryHashes.Where(prev => !stored.Contains(objectId, prev)).ToList();
@@ -57,7 +57,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
         Add(objectId, header.Hash);
     }
 
-    /// <summary>Adds an entry by its id, if the store lacks it.</summary>
+    /// <summary>Records an entry as missing, if the store lacks it.</summary>
     public void Add(ContentHash objectId, ContentHash entry)
     {
         if (!stored.Contains(objectId, entry)) _objectByEntry[entry] = objectId;
@@ -73,7 +73,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
     /// <summary>Removes the gap of a setting that has a new value.</summary>
     public void RemoveSetting(string name) => _gaps.RemoveAll(gap => gap.Setting == name);
 
-    /// <summary>Removes the entries of an object that is dropped.</summary>
+    /// <summary>Removes the missing entries and the gaps of a deleted object.</summary>
     public void RemoveObject(ContentHash objectId)
     {
         foreach (var (entry, id) in _objectByEntry) if (id == objectId) _objectByEntry.Remove(entry);
@@ -91,7 +91,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
         var objectId = ObjectOf(batch);
         foreach (var header in batch.Entries.Select(entry => entry.Header))
         {
-            // If the two differ, the damage is in the id or in the header, and the other one is probably right.
+            // If the stored and computed hashes differ, either the id or the header is damaged, so both hashes are possible ids.
             var computed = new Header(header.PayloadHash, header.PrevEntryHashes).Hash;
             if (computed == header.Hash) Add(objectId, header);
             else _gaps.Add(new(objectId, [header.Hash, computed]));
@@ -108,7 +108,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
 
     private void RemoveGapsWith(ContentHash entry) => _gaps.RemoveAll(gap => gap.PossibleIds.Contains(entry));
 
-    // A predecessor that was unknown so far was in an earlier gap. From now on, its id stands for that gap.
+    // A newly discovered lost predecessor must have been in an earlier gap. Its id replaces that gap, so that the loss is not counted twice.
     private void RemoveGapOf(ContentHash objectId, List<ContentHash> lost)
     {
         int at = _gaps.FindLastIndex(gap => gap.PossibleIds.Any(lost.Contains));
@@ -130,12 +130,12 @@ internal sealed class MissingEntries(MemoryJournal stored)
         }
     }
 
-    /// <summary>A loss without a certain id.</summary>
-    /// <param name="ObjectId">Its object; the default value if that is unknown.</param>
-    /// <param name="PossibleIds">The gap ends when an entry with one of these ids is stored.</param>
+    /// <summary>A lost record or entry whose id is not known for certain.</summary>
+    /// <param name="ObjectId">The object of the lost entry; the default value if it is unknown.</param>
+    /// <param name="PossibleIds">The gap is removed when an entry with one of these ids is stored.</param>
     private sealed record Gap(ContentHash ObjectId, ContentHash[] PossibleIds)
     {
-        /// <summary>The name of the lost setting, if the record was one.</summary>
+        /// <summary>The name of the lost setting; null if the record was not a setting.</summary>
         public string? Setting { get; init; }
     }
 }

@@ -1,10 +1,12 @@
 namespace Hhs.Peer.Store;
 
-/// <summary>Earlier values of a setting in a store's file. They are overwritten where they are, which needs no room and moves no other record.</summary>
+/// <summary>
+/// Erases the earlier values of a setting from a store file. They are overwritten in place, which needs no free space and moves no other record.
+/// </summary>
 internal static class OldValues
 {
-    /// <summary>Overwrites all records of a setting before its last, and whatever is damaged: that can be one of them.</summary>
-    /// <remarks>A crash on the way damages only the record that is being overwritten.</remarks>
+    /// <summary>Overwrites all records of a setting except the last. Damaged ranges are overwritten too, because they may contain such a record.</summary>
+    /// <remarks>A crash during the call damages only the record that is being overwritten.</remarks>
     public static void Erase(IStoreFile file, FileRecord format, string setting)
     {
         byte[] all = new byte[file.Length];
@@ -20,7 +22,7 @@ internal static class OldValues
             earlier = start..at;
         }
 
-        // A body of zeros is a record of no known kind, which every release passes over.
+        // A body of zeros is a record of an unknown kind, which every release skips.
         void Blank(Range range)
         {
             byte[] record = new byte[range.End.Value - range.Start.Value];

@@ -2,7 +2,9 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>The key file of a store, usable only while the store is open. Afterwards the folder may be erased, or belong to another peer.</summary>
+/// <summary>
+/// Allows access to a store's key file only while the store is open, because afterwards the folder may be erased or belong to another peer.
+/// </summary>
 internal sealed class StoreKeyFile(IKeyFile file, FileJournal store) : IKeyFile
 {
     public string Name => file.Name;

@@ -8,28 +8,28 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>Change of the store that one record of the file holds.</summary>
+/// <summary>A change of the store, which is the body of one record in the file.</summary>
 internal abstract record StoredChange
 {
-    private StoredChange() { }   // closed: a change is one of those below
+    private StoredChange() { }   // The constructor is private, so the nested records are the only kinds.
 
-    /// <summary>Entries were stored by one commit.</summary>
+    /// <summary>The entries of one commit.</summary>
     public sealed record Entries(IReadOnlyList<ObjectBatch> Batches) : StoredChange
     {
-        /// <summary>Those of attachments. They follow the batches, where earlier releases stop reading.</summary>
+        /// <summary>The changes of attachments. They are written after the batches, where earlier releases stop reading.</summary>
         public IReadOnlyList<PieceRun> Runs { get; init; } = [];
     }
 
-    /// <summary>A setting was written; null: removed.</summary>
+    /// <summary>A new value of a setting. A null value removes the setting.</summary>
     public sealed record Setting(string Name, ReadOnlyMemory<byte>? Value) : StoredChange;
 
-    /// <summary>An object was forgotten.</summary>
+    /// <summary>The deletion of an object.</summary>
     public sealed record Dropped(ContentHash ObjectId) : StoredChange;
 
-    /// <summary>Damage has cost these entries. A rewritten file has this record, because the damaged records are gone from it.</summary>
+    /// <summary>The entries that were lost through damage. A compacted file needs this record, because it no longer contains the damaged records.</summary>
     public sealed record Missing(IReadOnlyList<(ContentHash ObjectId, ContentHash Entry)> Ids) : StoredChange;
 
-    /// <summary>The change as a record, ready for the file.</summary>
+    /// <summary>Serializes the change as a complete record, including its header.</summary>
     public byte[] ToRecord(FileRecord format)
     {
         var to = new JsonBuffer();
@@ -71,8 +71,8 @@ internal abstract record StoredChange
         return record;
     }
 
-    /// <summary>Reads the body of a record; null for one of a kind that is not known here.</summary>
-    /// <exception cref="InvalidDataException">It was written wrongly: its checksum was right.</exception>
+    /// <summary>Parses the body of a record. Returns null if this release does not know the kind of record.</summary>
+    /// <exception cref="InvalidDataException">The body is malformed. If its checksum was right, it was written incorrectly.</exception>
     public static StoredChange? Read(ReadOnlyMemory<byte> body)
     {
         var reader = new Reader(body);
@@ -111,7 +111,8 @@ internal abstract record StoredChange
         to.AddCounted(entry.Payload.Span);
     }
 
-    // The id; 1 and the create entry, or 0; the number of the first piece; how many, and the slot and length of each; the name of the last entry.
+    // The layout: the id; 1 and the create entry, or 0; the index of the first piece; the number of pieces;
+    // the slot and length of each piece; the hash of the last entry.
     private static void Put(PieceRun run, JsonBuffer to)
     {
         to.AddHash(run.Id);
@@ -137,7 +138,7 @@ internal abstract record StoredChange
 
         public byte Byte() => Take(1).Span[0];
 
-        // Each of what is counted takes more than a byte: no room is made for what cannot be there.
+        // Each counted item takes at least one byte, so a larger count is rejected before an array is allocated.
         public int Count() => Number() is var count && count <= _rest.Length ? count : throw Wrong();
 
         private int Number()

@@ -7,7 +7,7 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Transfers of attachments by the sessions of an event loop.</summary>
+/// <summary>Transfers attachments over the sessions of an event loop.</summary>
 internal sealed class LoopTransfers(IObjectHost objects, Connections connections, TimeProvider time) : AttachmentTransfers(objects, time)
 {
     public override event Action<KeyId>? PeerJoined

@@ -7,33 +7,33 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>Change of a stored attachment: from one piece on it has these, and no later ones.</summary>
-/// <param name="Id">The attachment.</param>
-/// <param name="Create">Its create entry, if it begins anew.</param>
-/// <param name="First">Number of the first piece.</param>
-/// <param name="Slots">Places of the pieces.</param>
-/// <param name="Last">Name of its last entry after the change.</param>
+/// <summary>A change of a stored attachment, which replaces all pieces from a given index onwards.</summary>
+/// <param name="Id">The id of the attachment.</param>
+/// <param name="Create">The create entry if the attachment is stored from the start; otherwise null.</param>
+/// <param name="First">The index of the first replaced piece.</param>
+/// <param name="Slots">The slots of the new pieces.</param>
+/// <param name="Last">The hash of the attachment's last entry after the change.</param>
 internal sealed record PieceRun(ContentHash Id, JournalEntry? Create, int First, IReadOnlyList<Slot> Slots, ContentHash Last);
 
-/// <summary>Stored log of one attachment, without bytes or headers: the create entry gives all headers.</summary>
-/// <param name="create">The create entry, which is in the journal's memory, too.</param>
+/// <summary>The stored log of one attachment. It holds only slots, because all headers can be computed from the create entry.</summary>
+/// <param name="create">The create entry, which the journal also holds in memory.</param>
 internal sealed class PieceChain(JournalEntry create)
 {
     public ContentHash Id => create.Entry;
 
-    /// <summary>Places of the pieces that are here, from the first on.</summary>
+    /// <summary>The slots of the stored pieces, in order from the first piece.</summary>
     public List<Slot> Slots { get; } = [];
 
-    /// <summary>Name of the last entry that is here.</summary>
+    /// <summary>The hash of the last stored entry.</summary>
     public ContentHash Last { get; set; } = create.Entry;
 
-    /// <summary>Whether all pieces are here.</summary>
+    /// <summary>Whether all pieces are stored.</summary>
     public bool IsWhole => Slots.Count == Digits.Length / 4 * 3 / ContentHash.SizeBytes;
 
-    /// <summary>All of it as one change.</summary>
+    /// <summary>The whole chain as one change.</summary>
     public PieceRun Whole => new(Id, create, 0, Slots, Last);
 
-    /// <summary>Headers of the pieces that are here. Each costs a hash.</summary>
+    /// <summary>The headers of the stored pieces. Enumerating them computes one hash for each piece.</summary>
     public IEnumerable<Header> Headers
     {
         get
@@ -48,17 +48,17 @@ internal sealed class PieceChain(JournalEntry create)
         }
     }
 
-    /// <summary>Whether an entry creates the attachment of this id.</summary>
+    /// <summary>Returns whether an entry is the create entry of the attachment with this id.</summary>
     public static bool IsCreate(ContentHash id, JournalEntry entry) =>
         entry.Entry == id && entry.Payload.Span.StartsWith(Opening) && entry.Payload.Span.EndsWith(Closing);
 
-    /// <summary>Number of the piece of an entry; -1 if that is not here.</summary>
+    /// <summary>Returns the index of the piece in an entry; -1 if the entry is not a stored piece.</summary>
     public int NumberOf(ContentHash entry) => Headers.Select(header => header.Hash).ToList().IndexOf(entry);
 
-    /// <summary>The change that leaves so many pieces.</summary>
+    /// <summary>Returns the change that truncates the attachment to <paramref name="count"/> pieces.</summary>
     public PieceRun CutTo(int count) => new(Id, null, count, [], count == 0 ? Id : Headers.ElementAt(count - 1).Hash);
 
-    /// <summary>The payload hash of a piece. Only the Base64 digits around it are decoded: all of them can be 700 KB.</summary>
+    /// <summary>Returns the payload hash of a piece. Only the Base64 digits around that hash are decoded, because the whole list can take 700 KB.</summary>
     public ContentHash HashOf(int number)
     {
         var (group, skipped) = Math.DivRem(number * ContentHash.SizeBytes, 3);

@@ -2,21 +2,21 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>Place of a sealed piece: the number of its slot, and how many bytes of that it fills.</summary>
+/// <summary>The location of an encrypted piece: the index of its slot, and its length in bytes.</summary>
 internal readonly record struct Slot(int Number, int Length);
 
-/// <summary>File of pieces: slots of one size, of which the lowest free one is used next. Only the journal's file says what is in them.</summary>
-/// <remarks>Errors: <see cref="IOException"/>.</remarks>
-/// <param name="file">The file.</param>
-/// <param name="records">The journal's file, which has the same quota.</param>
-/// <param name="spareBytes">Room that is left to the journal's file when this one grows.</param>
+/// <summary>Allocates fixed-size slots in the file of attachment pieces. The lowest free slot is used first.</summary>
+/// <remarks>Only the journal's records say which piece a slot holds. Errors are thrown as <see cref="IOException"/>.</remarks>
+/// <param name="file">The file of pieces.</param>
+/// <param name="records">The journal's file, which shares the disk quota.</param>
+/// <param name="spareBytes">The free space that must remain for the journal's file when the file of pieces grows.</param>
 internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spareBytes) : IDisposable
 {
-    private readonly List<int> _holders = [];   // more than one only where the record of a deletion was damaged
+    private readonly List<int> _holders = [];   // The reference count of each slot. It exceeds 1 only if the record of a deletion was damaged.
     private int _firstFree;
     private long _roomUpTo;
 
-    /// <summary>Writes pieces durably into free slots, which are held from then on.</summary>
+    /// <summary>Writes pieces durably into free slots, and reserves those slots.</summary>
     public Slot[] Write(IReadOnlyList<byte[]> boxes)
     {
         var slots = new Slot[boxes.Count];
@@ -43,7 +43,7 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spare
         }
     }
 
-    /// <summary>The bytes in a slot; null if the file ends before them.</summary>
+    /// <summary>Returns the bytes in a slot; null if the file is too short.</summary>
     public byte[]? Read(Slot slot)
     {
         if (EndOf(slot) > file.Length) return null;
@@ -52,7 +52,7 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spare
         return box;
     }
 
-    /// <summary>Tells whether a slot lies within the file as it is now.</summary>
+    /// <summary>Returns a predicate that tests whether a slot is within the current length of the file.</summary>
     public Predicate<Slot> Within()
     {
         long length = file.Length;
@@ -65,7 +65,7 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spare
         _holders[slot.Number]++;
     }
 
-    /// <summary>Frees slots that no record names any more, and gives the free end of the file back.</summary>
+    /// <summary>Frees slots that no record refers to any more, and truncates free slots at the end of the file.</summary>
     public void Free(IEnumerable<Slot> slots)
     {
         foreach (var slot in slots) if (--_holders[slot.Number] == 0) _firstFree = Math.Min(_firstFree, slot.Number);
@@ -77,13 +77,13 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spare
         }
         catch (IOException)
         {
-            // The file stays as long as it is, and its end is used again.
+            // The file keeps its length, and the free slots at its end are reused.
         }
     }
 
     public void Dispose() => file.Dispose();
 
-    // One write, since each waits for the disk.
+    // Adjacent slots are written in one call, because each write waits for the disk.
     private void WriteTogether(ReadOnlySpan<Slot> neighbours, IReadOnlyList<byte[]> boxes, int first)
     {
         byte[] bytes = new byte[EndOf(neighbours[^1]) - StartOf(neighbours[0])];
@@ -91,8 +91,8 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spare
         file.Write(StartOf(neighbours[0]), bytes);
     }
 
-    // A browser does not tell how much of its quota is left. So it is asked for more than is needed, once for many pieces.
-    // The journal's file asks, since Chromium keeps such room for the file that has asked.
+    // A browser does not report its remaining quota. So this method tests the quota by briefly growing a file, by enough for many pieces.
+    // It grows the journal's file, because Chromium reserves the granted space for the file that asked for it.
     private void CheckRoom(long end)
     {
         if (spareBytes == 0 || end <= _roomUpTo || end <= file.Length) return;

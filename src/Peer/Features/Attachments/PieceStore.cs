@@ -28,8 +28,8 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     private readonly Dictionary<ContentHash, PieceChain> _chains = [];
     private readonly List<QuarantinedRecord> _cutAttachments = [];
 
-    /// <summary>A damaged piece was found. The attachment now ends before it, and has to be read again.</summary>
-    /// <remarks>Raised under the store's lock, so a handler must only queue its work.</remarks>
+    /// <summary>Raised when an attachment was truncated at a damaged piece. Its open object must then be reloaded.</summary>
+    /// <remarks>The event is raised under the store's lock, so a handler must only queue its work.</remarks>
     public event Action<ContentHash>? CutOff;
 
     /// <summary>The stored attachments, by id.</summary>
@@ -76,12 +76,14 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     {
         if (run.Create is { } create)
         {
-            if (!_chains.ContainsKey(run.Id)) memory.Drop(run.Id);   // what an earlier release has fetched of it
+            if (!_chains.ContainsKey(run.Id)) memory.Drop(run.Id);   // Discard any pieces that an earlier release stored as ordinary entries.
             memory.Append([new(run.Id, [create])]);
             memory.TryReadPayload(run.Id, run.Id, out var payload);
-            _chains[run.Id] = new(create with { Payload = payload, Tags = create.Tags.ToArray() });   // keeps no caller's buffer, nor the file's text
+            // Use copies, so that the chain holds neither the caller's buffer nor the loaded file.
+            _chains[run.Id] = new(create with { Payload = payload, Tags = create.Tags.ToArray() });
         }
-        if (!_chains.TryGetValue(run.Id, out var chain) || run.First > chain.Slots.Count) return;   // the record before it is damaged
+        // An earlier record of this attachment is damaged.
+        if (!_chains.TryGetValue(run.Id, out var chain) || run.First > chain.Slots.Count) return;
         chain.Slots.RemoveRange(run.First, chain.Slots.Count - run.First);
         chain.Slots.AddRange(run.Slots);
         chain.Last = run.Last;
@@ -111,7 +113,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         var isThere = slots.Within();
         foreach (var chain in _chains.Values) chain.Slots.ForEach(slots.Hold);
         foreach (var chain in _chains.Values) if (chain.Slots.FindIndex(slot => !isThere(slot)) is >= 0 and var absent) Cut(chain, absent);
-        slots.Free([]);   // what a crash has left at the end
+        slots.Free([]);   // Truncate the unused slots that a crash has left at the end of the file.
         foreach (var chain in _chains.Values.Where(chain => chain.IsWhole != HasCopiedPlaces(chain.Id))) CopyPlaces(chain);
     }
 
@@ -175,7 +177,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         foreach (var (_, copy) in memory.Settings(PlacesKey))
         {
             if (StoredChange.Read(copy) is not StoredChange.Entries { Runs: [var run] } || _chains.ContainsKey(run.Id)) continue;
-            IfThereIsRoom(() => journal.Write(RecordOf(run)));   // later records build on it
+            IfThereIsRoom(() => journal.Write(RecordOf(run)));   // Later records of the attachment depend on this record.
             Take(run);
         }
     }
@@ -190,7 +192,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     private QuarantinedRecord Cut(PieceChain chain, int count)
     {
         var (run, lost) = (chain.CutTo(count), chain.Slots[count..]);
-        IfThereIsRoom(() => journal.Write(RecordOf(run)));   // otherwise the damage is found again after the next start
+        IfThereIsRoom(() => journal.Write(RecordOf(run)));   // If this write fails, the damage is found again after the next start.
         Take(run);
         slots!.Free(lost);
         CopyPlaces(chain);

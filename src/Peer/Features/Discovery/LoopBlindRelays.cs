@@ -10,28 +10,28 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>An address at a relay that leads through to the tab.</summary>
+/// <summary>The state of this peer's address at a blind relay.</summary>
 /// <param name="Relay">The relay.</param>
-/// <param name="Address">What others dial.</param>
-/// <param name="IsOpen">Whether they get through.</param>
-/// <param name="Trouble">Why they do not; null where nothing is wrong, or it is not known yet.</param>
+/// <param name="Address">The address that other peers dial to reach this peer.</param>
+/// <param name="IsOpen">Whether other peers can reach this peer at the address.</param>
+/// <param name="Trouble">The reason why the address is unreachable; null if it is reachable, or if no reason is known yet.</param>
 internal sealed record BlindRelayState(PeerAddress Relay, PeerAddress Address, bool IsOpen, string? Trouble);
 
-/// <summary>Doors of a tab: nobody can dial a browser, so it stands by at relays, which pass callers on.
-/// Source: docs/protocol/relayed-connections.md.</summary>
+/// <summary>Keeps this peer registered at blind relays, and accepts the connections that the relays forward.</summary>
+/// <remarks>A browser cannot accept connections itself. Source: docs/protocol/relayed-connections.md.</remarks>
 internal sealed class LoopBlindRelays(EventLoop loop, SecretKey own, LoopObjects objects, Connections connections, Connect connect, Action changed)
 {
     private readonly Dictionary<Destination, (PeerAddress Address, ReadOnlyMemory<byte> Secret)> _places = [];
     private readonly Dictionary<PeerId, Standby> _standbys = [];
     private int _made, _answering;
 
-    /// <summary>Whether it is not known yet of one whether callers get through.</summary>
+    /// <summary>Whether the registration at any relay is still in progress.</summary>
     public bool AreOpening => Relays.Machine.Kept.Any(relay => relay.IsUnderWay && !IsOpen(relay));
 
-    /// <summary>How they stand. Anybody may ask.</summary>
+    /// <summary>The state of the address at each relay. Any thread may read it.</summary>
     public IReadOnlyList<BlindRelayState> States { get; private set; } = [];
 
-    /// <summary>Stands by at a relay from now on.</summary>
+    /// <summary>Registers at a relay, and stays connected to it from now on.</summary>
     public void Add(PeerAddress relay)
     {
         var where = relay.ToDestination();
@@ -40,10 +40,10 @@ internal sealed class LoopBlindRelays(EventLoop loop, SecretKey own, LoopObjects
         Change((dialler, now) => dialler.Keep(where, now));
     }
 
-    /// <summary>Does what the <see cref="Connections"/> do, after they have gone offline or online.</summary>
+    /// <summary>Goes online or offline to match <see cref="Connections"/>. Call it after their state has changed.</summary>
     public void FollowOnline() => Relays.Do(connections.IsOnline ? (dialler, now) => dialler.GoOnline(now) : (dialler, _) => dialler.GoOffline(Offline));
 
-    /// <summary>The network may be back.</summary>
+    /// <summary>Dials without waiting for the back-off. Call it when the network may be available again.</summary>
     public void DialNow() => Relays.Do((dialler, now) => dialler.Woken(now));
 
     private LoopDialler Relays => field ??= connections.NewDialler(Dial, _standbys.GetValueOrDefault);
@@ -94,7 +94,7 @@ internal sealed class LoopBlindRelays(EventLoop loop, SecretKey own, LoopObjects
 
     private string Trouble(string why) => connections.IsOnline ? why : Offline;
 
-    // A relay that makes up callers has us dial itself alone, and keep no more connections than that.
+    // A malicious relay that invents callers can only make this peer dial that relay, and only up to the limit of connections.
     private void Answer(Destination relay, string ticket)
     {
         if (_answering + connections.Sessions.Count >= ConnectionsMax) return;

@@ -10,8 +10,8 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Introduces members of the same objects to one another, and calls those who were introduced here, as a node does.</summary>
-/// <remarks>The <see cref="Introducer"/> decides. Source: docs/protocol/peer-exchange.md.</remarks>
+/// <summary>Runs peer exchange on the event loop: introduces peers of the same object to each other, and dials the peers that others introduce.</summary>
+/// <remarks>The <see cref="Introducer"/> makes the decisions. Source: docs/protocol/peer-exchange.md.</remarks>
 internal sealed class LoopPeerExchange
 {
     private readonly LoopObjects _objects;
@@ -24,9 +24,10 @@ internal sealed class LoopPeerExchange
     private IDisposable? _look;
     private TimeSpan _lookAt = TimeSpan.MaxValue;
 
-    /// <param name="objects">What there is to sync.</param>
-    /// <param name="clock">The wall clock, by which members are forgotten.</param>
-    /// <param name="call">Calls somebody for an object.</param>
+    /// <summary>Restores the known peers from the store, and schedules the first update.</summary>
+    /// <param name="objects">The objects to sync.</param>
+    /// <param name="clock">The wall clock, by which known peers expire.</param>
+    /// <param name="call">Dials a peer for an object.</param>
     public LoopPeerExchange(LoopObjects objects, TimeProvider clock, Action<AcquaintanceDial> call)
     {
         (_objects, _clock, _call, _stored) = (objects, clock, call, new(objects.Journal));
@@ -39,7 +40,7 @@ internal sealed class LoopPeerExchange
 
     private int Today => (int)(_clock.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalDays;
 
-    /// <summary>The addresses at which others can call the tab.</summary>
+    /// <summary>Sets the addresses at which other peers can reach this peer.</summary>
     public void Move(IEnumerable<string> addresses)
     {
         string[] own = [.. addresses.Where(ToldAddress.MayBeTold)];
@@ -49,14 +50,14 @@ internal sealed class LoopPeerExchange
         LookSoon();
     }
 
-    /// <summary>The network may be back.</summary>
+    /// <summary>Tries the known peers again. Call it when the network may be available again.</summary>
     public void DialNow()
     {
         _introducer.Move(_own, Now);
         LookSoon();
     }
 
-    /// <summary>An object is here from now on, or not any more.</summary>
+    /// <summary>Handles an object that was opened or deleted.</summary>
     public void Changed(ContentHash id)
     {
         if (!_objects.Has(id)) _introducer.Forget(id);
@@ -83,7 +84,7 @@ internal sealed class LoopPeerExchange
         LookSoon();
     }
 
-    // What comes together is looked at together.
+    // The short delay lets one update handle a burst of events.
     private void LookSoon() => LookAt(Now + GatherFor);
 
     private void LookAt(TimeSpan at)
@@ -99,7 +100,7 @@ internal sealed class LoopPeerExchange
         _lookAt = TimeSpan.MaxValue;
         var here = _objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id));
         _introducer.Carry(here.Where(id => !_objects.IsQuiet(id)), Now);
-        // A page does not know in which networks it is, so private addresses are not dialled.
+        // A page does not know its local networks, so private addresses are not dialled.
         foreach (var dial in _introducer.Dial([], Now)) _call(dial);
         foreach (var peer in _introducer.ToTell(Now))
         {
@@ -111,7 +112,7 @@ internal sealed class LoopPeerExchange
         _introducer.Changed.Clear();
     }
 
-    // Members of a private object learn of members alone.
+    // For a private object, only members are introduced, and only to other members.
     private async Task TellAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> news)
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();

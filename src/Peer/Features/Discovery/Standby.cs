@@ -7,14 +7,14 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Connection to a relay where a tab stands by: carries out on the event loop what its <see cref="SecureLink"/> decides.</summary>
-/// <param name="loop">Where it lives.</param>
+/// <summary>The waiting connection to a blind relay, on which the relay announces callers. It executes the effects of a <see cref="SecureLink"/>.</summary>
+/// <param name="loop">The event loop.</param>
 /// <param name="frames">The connection.</param>
-/// <param name="handshake">Our side of the handshake.</param>
-/// <param name="secret">What the door is known by.</param>
-/// <param name="standing">Told when callers get through.</param>
-/// <param name="called">Told of the ticket of each call.</param>
-/// <param name="ended">Told when it is over.</param>
+/// <param name="handshake">The local side of the handshake.</param>
+/// <param name="secret">The secret that identifies this peer's address at the relay.</param>
+/// <param name="standing">Called when the relay first confirms the registration.</param>
+/// <param name="called">Called with the ticket of each caller.</param>
+/// <param name="ended">Called when the connection has closed.</param>
 internal sealed class Standby(
     EventLoop loop, IFrames frames, IHandshake handshake, ReadOnlyMemory<byte> secret, Action standing, Action<string> called, Action<SessionEnd> ended)
     : ILink
@@ -24,7 +24,7 @@ internal sealed class Standby(
     private TimeSpan? _standingSince;
     private bool _isAsking;
 
-    /// <summary>Whether callers get through.</summary>
+    /// <summary>Whether the relay has confirmed the registration, so that callers can reach this peer.</summary>
     public bool IsStanding { get; private set; }
 
     public void Start()
@@ -34,7 +34,7 @@ internal sealed class Standby(
         _ = frames.ReceiveAllAsync(loop, OnFrame, Close);
     }
 
-    /// <summary>The network may have changed, or the device have slept: ends a connection that looks open, and through which nothing comes any more.</summary>
+    /// <summary>Checks that the relay still answers, and closes the connection on a timeout. Call it after a network change or a sleep.</summary>
     public void Probe()
     {
         if (IsStanding && !_isAsking) Ask();
@@ -108,7 +108,7 @@ internal sealed class Standby(
                 case SessionEffect.ArmTimer(var timer, var after): Arm(timer, after); break;
                 case SessionEffect.Close(var why, _): OnClose(why); break;
                 case SessionEffect.Send(var frame, _, _): _ = frames.SendAsync(loop, frame, null, Close); break;
-                default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+                default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
             }
         }
     }

@@ -10,24 +10,27 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.App;
 
-/// <summary>The <c>MapHhs</c> endpoint of an app's server, reached with a bearer token. Source: docs/protocol/login.md.</summary>
+/// <summary>
+/// The HTTP and WebSocket client for the <c>MapHhs</c> endpoint of an app's server. It sends a bearer token. Source: docs/protocol/login.md.
+/// </summary>
 [UnsupportedOSPlatform("browser")]
 internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<string?>>? token) : IDisposable
 {
-    // A redirect leads to the app's login page. On Android, HttpClientHandler is the system's handler, which has no WebSockets.
+    // Redirects are not followed, because they lead to the app's login page.
+    // SocketsHttpHandler is used because, on Android, HttpClientHandler is the system's handler, which lacks WebSockets.
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
     private readonly CancellationTokenSource _disposed = new();
     private int _requests, _lastHeard;
     private LoginGuard _guard = null!;
     private volatile LoginClient? _login;
     private Task _firstGreeting = Task.CompletedTask;
-    private Task? _firstAnswer;   // shared, so that a silent network delays the start only once
+    private Task? _firstAnswer;   // All callers share this wait, so that an unresponsive network delays the start only once.
 
     public Uri SocketAddress { get; } = endpoint is { IsAbsoluteUri: true, Scheme: "http" or "https" }
         ? new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "wss" : "ws" }.Uri
         : throw new ArgumentException($"the Server '{endpoint}' has to begin with https:// or http://, and end with the path of MapHhs");
 
-    /// <summary>Connects this to a peer that has just opened, and sends the first request.</summary>
+    /// <summary>Attaches this client to a peer that has just opened, and sends the first request.</summary>
     public void Start(LoopPeer peer, LoginGuard guard)
     {
         _guard = guard;
@@ -35,7 +38,9 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
         _firstGreeting = GreetAsync(peer, CancellationToken.None);
     }
 
-    /// <summary>Waits for the server's first answer, or for the timeout. During a refusal it asks again, since the user may have logged in.</summary>
+    /// <summary>
+    /// Waits for the server's first answer, up to the timeout. While calls are refused, it sends a new request, because the user may have logged in.
+    /// </summary>
     public async Task WaitForLoginAsync(LoopPeer peer, TimeSpan timeout, CancellationToken cancel)
     {
         bool asksAgain = _firstGreeting.IsCompleted && _guard.Refusal is not null;
@@ -44,7 +49,8 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
         cancel.ThrowIfCancellationRequested();
     }
 
-    /// <summary>The peer's connections with the server among them, also before its key is known. The login's error explains more than the dial's.</summary>
+    /// <summary>Returns the peer's connection states including the server, even before the server's key is known.</summary>
+    /// <remarks>A login error takes precedence over a dial error, because it explains more.</remarks>
     public IReadOnlyList<PeerState> WithServer(IReadOnlyList<PeerState> peers)
     {
         string? trouble = _login?.Trouble;
@@ -53,7 +59,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
         return [.. peers.Select(peer => IsServer(peer) && !peer.IsConnected ? peer with { Trouble = trouble ?? peer.Trouble ?? NoAnswerYet } : peer)];
     }
 
-    /// <summary>Asks who is logged in, and has the peer stay connected from then on.</summary>
+    /// <summary>Asks the server for the logged-in user and the server's key, and makes the peer stay connected to the server.</summary>
     public async Task GreetAsync(LoopPeer peer, CancellationToken cancel)
     {
         int number = Interlocked.Increment(ref _requests);
@@ -94,11 +100,11 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
 
     public void Dispose()
     {
-        _ = _disposed.CancelAsync();   // on another thread, since the app's token callback may have registered code
+        _ = _disposed.CancelAsync();   // Cancel on another thread, because the app's token callback may have registered cancellation handlers.
         _http.Dispose();
     }
 
-    // On the event loop. An answer is outdated if a later request, which may have a newer token, was quicker.
+    // Runs on the event loop. Returns false if a later request, which may carry a newer token, has already been answered.
     private bool TakeIfNewest(int request)
     {
         _lastHeard = Math.Max(_lastHeard, request);
@@ -111,7 +117,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
         peer.Login.Expire(Refused);
     }
 
-    // A plain request tells a server that is down from a proxy that drops only the WebSocket.
+    // A plain HTTP request distinguishes a server that is down from a proxy that blocks only WebSockets.
     private async Task<string> ExplainAsync(LoopPeer peer, int number, HttpStatusCode status)
     {
         if (status == HttpStatusCode.TooManyRequests) return "it answers 429: there are too many connections";
@@ -140,7 +146,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
             using var json = JsonDocument.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(patience.Token).ConfigureAwait(false));
             return (new(json.RootElement.GetProperty("user").GetString()!, KeyId.Parse(json.RootElement.GetProperty("key").GetString()!)), false, "");
         }
-        catch (Exception failure) when (!cancel.IsCancellationRequested)   // the app's own callback can throw anything
+        catch (Exception failure) when (!cancel.IsCancellationRequested)   // The app's token callback can throw any exception.
         {
             return (null, false, failure switch
             {
@@ -151,7 +157,8 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
         }
     }
 
-    // The app's callback must not run on the event loop. The message of a bad header would quote the token.
+    // The app's callback runs on the thread pool, because it must not run on the event loop.
+    // The token is validated first, because the exception for an invalid header would quote the token.
     private async Task<string?> BearerAsync(CancellationToken cancel)
     {
         string? text = token is null ? null : await Task.Run(() => token(cancel), cancel).WaitAsync(cancel).ConfigureAwait(false);
@@ -162,7 +169,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
 
     private static bool IsRefusal(HttpStatusCode status) => (int)status is 302 or 401 or 403;
 
-    private const string UserAgent = "Hhs.Peer";   // firewalls such as AWS WAF answer 403 to a request without one
+    private const string UserAgent = "Hhs.Peer";   // Firewalls such as AWS WAF answer 403 to a request without a user agent.
     private const string NoAnswerYet = "the server has not answered yet";
     private const string NoWebSockets = "the server answers requests, but the WebSocket fails: a proxy probably does not forward WebSockets";
     private const string Refused = "the server does not accept your token: log in again";

@@ -28,8 +28,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
 
     private IJournal Journal => objects.Journal;
 
-    // Files and other peers take time to ask. So a check returns a function that ends it on the loop, where no write comes between the check
-    // and the sign-out. That function says what would be lost, and what the user can do; null for nothing.
+    // A check has two phases, because asking about files and peers is slow. The slow phase returns a function that completes the check on the loop,
+    // where no write can come between the check and the action. That function returns a message about the data at risk, or null if there is none.
     private async Task<string?> WaitForNoLossAsync(Func<Task<Func<string?>>> check, Action then)
     {
         for (var until = Loop.Now + SavedWithin; ; await Task.Delay(SyncStateTracker.LookAfter * 5, Loop.Time).ConfigureAwait(false))
@@ -47,7 +47,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
 
     private async Task<Func<string?>> CheckStoreAsync()
     {
-        // This count comes first: a file that gets its item meanwhile is then counted as unsaved.
+        // Count unreferenced files first. A file that an item starts to refer to meanwhile is then counted as unsaved.
         int unnamedFiles = await device.Kept.CountUnnamedAsync().ConfigureAwait(false);
         var ofServer = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
         var (others, rejectedFiles) = await Loop
@@ -66,7 +66,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         };
     }
 
-    // The check of the server's collections: of all for signing out, and of one for dropping it.
+    // Checks the server's collections: all of them for a sign-out, or a single collection before it is deleted.
     private async Task<Func<string?>> CheckCollectionsAsync(ContentHash? only)
     {
         var collections = login.Collections.Values
@@ -74,7 +74,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         var (files, wasHeard) = await Loop.GetAsync(() =>
         {
             objects.Commit();
-            foreach (var named in collections) tracker.Judge(named);   // finds the files of rejected writes
+            foreach (var named in collections) tracker.Judge(named);   // This updates the set of files that only rejected writes refer to.
             return (collections.Where(tracker.HasFiles).Select(tracker.UnsavedFilesAsync).ToList(), !collections.Any(IsAwaitingServer));
         }).ConfigureAwait(false);
         int unsavedFiles = (await Task.WhenAll(files).ConfigureAwait(false)).Sum();
@@ -89,12 +89,12 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         };
     }
 
-    // A server that is connected may have been restored, so what it confirmed on an earlier connection is not enough.
+    // The connected server may have been restored from a backup, so its confirmation on an earlier connection is not enough.
     private bool IsAwaitingServer(ServerObject named) =>
         login.IsConnected && named is { MayHaveWritten: true, Trouble: null } && tracker.IsHere(named) && !tracker.HasHeardServer(named);
 
-    // The objects that the server does not keep: local, private and joined ones. Attachments are checked with the objects that name them.
-    // An object with one entry has never been written to, and the index of private objects has no data of its own.
+    // Returns the objects that the server does not store: local, private and joined objects. Attachments are checked with the objects that refer to them.
+    // Objects with one entry are skipped, because they were never written to. The index of private objects is skipped, because it has no data of its own.
     private List<(ContentHash Id, long Entries)> OtherObjects()
     {
         var attachments = QuietObjects.In(Journal).Keys.ToHashSet();
@@ -105,7 +105,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         ];
     }
 
-    // The permissions of a collection have no name here, but they have the server as their audience.
+    // The permissions object of a collection has no local name. It is recognized by the server's key in its allow list.
     private bool IsOfServer(ContentHash id) => login.Collections.ContainsKey(id)
         || (login.Owner is not null && Journal.TryGetSetting(StoreKeys.Audience + id, out var text)
             && Audience.Read(text.Span) is Audience.Keys(var keys) && keys.Contains(login.Owner.Server));

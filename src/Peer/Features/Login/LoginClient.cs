@@ -12,8 +12,29 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
 
-/// <summary>A device's side of an app's login: opens the server's collections by name, and keeps their rights. All of it runs on the event loop.</summary>
-/// <remarks>A store belongs to its first user and server for good. Source: docs/protocol/login.md.</remarks>
+/// <summary>The device's side of the login at an app's server. It opens the server's collections by name, and tracks the access to each of them.</summary>
+/// <remarks>
+/// <para>
+/// Login messages share one WebSocket with the sync session, and <see cref="LoginFrames"/> separates the two.
+/// After the server's welcome, the client requests each collection by name. The server responds with the object ids and the user's access.
+/// </para>
+/// <para>
+/// The inputs are those messages, and the results of the HTTP requests that the page or app makes.
+/// The outputs are requests to the server, stored settings, the signing key for each write, and a <see cref="SyncState"/> for each collection.
+/// </para>
+/// <para>
+/// All state belongs to the event loop. The asynchronous methods may be called on any thread, and the other methods must be called on the loop.
+/// </para>
+/// <para>
+/// A store belongs permanently to its first user and server, so a welcome for another user or from another server closes the socket.
+/// The server's collections are offered only to the server. A signing key that the server has retired is replaced by a new key.
+/// After a sign-out, all writes are refused.
+/// </para>
+/// <para>
+/// <see cref="ServerObject"/> holds the state of one collection, and <see cref="SyncStateTracker"/> computes its sync state.
+/// <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
+/// </para>
+/// </remarks>
 internal sealed class LoginClient
 {
     private readonly LoopObjects _objects;
@@ -24,7 +45,7 @@ internal sealed class LoginClient
     private readonly Dictionary<ContentHash, ServerObject> _byId = [];
     private LoginMessage.Welcome? _own;
     private PeerAddress? _address;
-    private LoginFrames? _socket;   // once the server has welcomed this user
+    private LoginFrames? _socket;   // This is null until the server has welcomed the user of this store.
     private (SyncStatus Status, string Why)? _trouble;
     private bool _isSignedOut, _isRevoked;
 
@@ -47,16 +68,16 @@ internal sealed class LoginClient
     /// <summary>The names of the server's collections that this device has opened.</summary>
     public IEnumerable<string> Opened => _byId.Values.Select(named => named.Name);
 
-    /// <summary>Whether the server is among the peers that are kept.</summary>
+    /// <summary>Whether the server has been added to the peers that this device stays connected to.</summary>
     public bool IsDialling => _address is not null;
 
-    /// <summary>Why nothing syncs now; null if no reason is known. Any thread may read it.</summary>
+    /// <summary>The reason why the device cannot sync with the server; null if no reason is known. Any thread may read it.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Called each time the server names the user who is logged in, with whether the store belongs to that user.</summary>
+    /// <summary>Called each time the server reports the logged-in user. The argument is true if the store belongs to that user.</summary>
     public Action<bool>? UserNamed { get; set; }
 
-    /// <summary>Whether a sign-out has passed its check, so that the store is to be deleted.</summary>
+    /// <summary>Whether a sign-out has passed its check, so that the store must be deleted.</summary>
     public bool IsSignedOut => _isSignedOut;
 
     /// <summary>Whether the server has welcomed the user of this store on the current socket.</summary>
@@ -76,7 +97,9 @@ internal sealed class LoginClient
 
     // The connection
 
-    /// <summary>Stays connected to the server from now on. Without a <paramref name="greeting"/> it cannot be asked now.</summary>
+    /// <summary>Stays connected to the server from now on, if its key is known.</summary>
+    /// <param name="address">The WebSocket address of the server.</param>
+    /// <param name="greeting">The user and the key that the server has just reported; null if the request failed.</param>
     public void Begin(Uri address, LoginMessage.Welcome? greeting)
     {
         if (_own is null && greeting is not null) Journal.PutSetting(Server, greeting.ToBytes());
@@ -88,13 +111,13 @@ internal sealed class LoginClient
         Changed();
     }
 
-    /// <summary>The server has refused the login. The writes wait for the next one.</summary>
+    /// <summary>Records that the server has refused the login. Local writes stay unsaved until the next login.</summary>
     public void Expire(string why = "your login has expired: log in again") => Fail(SyncStatus.Expired, why);
 
-    /// <summary>Closes the socket, so that the next one has the newest login.</summary>
+    /// <summary>Closes the socket, so that the next connection uses the newest login.</summary>
     public void Reconnect() => _socket?.Close("there is a new login");
 
-    /// <summary>Dials as <paramref name="connect"/> does. A connection to the server also carries login messages.</summary>
+    /// <summary>Opens a connection with <paramref name="connect"/>. A connection to the server is wrapped, so that it also carries login messages.</summary>
     public async Task<IFrames> ConnectAsync(Connect connect, Uri address)
     {
         if (address != _address?.Endpoint) return await connect(address).ConfigureAwait(false);
@@ -105,7 +128,7 @@ internal sealed class LoginClient
         }
         catch (Exception failure)
         {
-            // A refused login stays the reason. Of network errors, the newest counts.
+            // A network error replaces an earlier network error, but not a refused login.
             Loop.Post(() =>
             {
                 bool isLoginRefused = _trouble is { Status: not SyncStatus.Offline };
@@ -115,7 +138,7 @@ internal sealed class LoginClient
         }
     }
 
-    /// <summary>Whether the server and the user are those of this store. If not, it notes that as the reason why nothing syncs.</summary>
+    /// <summary>Returns whether a welcome names the server and the user of this store. A mismatch is recorded as the reason why the sync fails.</summary>
     public bool IsOwn(LoginMessage.Welcome welcome)
     {
         UserNamed?.Invoke(welcome.User == _own!.User);
@@ -126,14 +149,14 @@ internal sealed class LoginClient
         return welcome == _own;
     }
 
-    /// <summary>Notes why nothing syncs now.</summary>
+    /// <summary>Records the reason why the device cannot sync with the server.</summary>
     public void Fail(SyncStatus status, string why)
     {
         _trouble = (status, why);
         Changed();
     }
 
-    /// <summary>Has all states worked out again.</summary>
+    /// <summary>Publishes the current error, and schedules a refresh of all sync states.</summary>
     public void Changed()
     {
         Trouble = _trouble?.Why;
@@ -142,11 +165,11 @@ internal sealed class LoginClient
 
     // Collections
 
-    /// <summary>A collection by its name. The first time, it waits for the server, and until all has come.</summary>
-    /// <exception cref="HhsException">The user has no access, or the server cannot be asked.</exception>
+    /// <summary>Opens a collection by name. The first time, it waits for the server's answer and for all entries.</summary>
+    /// <exception cref="HhsException">The name is invalid, the user has no access, or the server cannot be reached.</exception>
     public async Task<(ContentHash Id, string Kind)> OpenAsync(string name, CancellationToken cancel)
     {
-        // Any number of blanks would pass for a name, and the server ends a socket whose request is too long.
+        // Extra blanks are refused. Otherwise a name could have any length, and the server closes a socket whose request is too long.
         string? odd = Accents.Seen(name) == name
             ? null
             : $"'{Reject.Excerpt(name)}' cannot be a name: it has extra blanks or invisible characters";
@@ -180,8 +203,8 @@ internal sealed class LoginClient
 
     // Signing out
 
-    /// <summary>Refuses all further writes, and has the server forget this device. The caller then deletes the store.</summary>
-    /// <exception cref="HhsException">Something would be lost, also after a short wait, and <paramref name="lose"/> is false.</exception>
+    /// <summary>Refuses all further writes, and asks the server to forget this device. The caller then deletes the store.</summary>
+    /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
     public async Task SignOutAsync(bool lose)
     {
         await _lossCheck.WhenNothingIsLostAsync(lose, () =>
@@ -194,7 +217,7 @@ internal sealed class LoginClient
         await Task.WhenAny(closed, Task.Delay(DataLossCheck.SavedWithin, Loop.Time)).ConfigureAwait(false);
     }
 
-    /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now, and changes nothing.</summary>
+    /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now. It does not sign out.</summary>
     public Task CheckSignOutAsync() => _lossCheck.WhenNothingIsLostAsync(lose: false, () => { });
 
     // Helpers

@@ -3,7 +3,8 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
 
-/// <summary>Connection to an app's server: passes the frames of the session on, and takes the login messages out.</summary>
+/// <summary>A connection to an app's server, which carries both session frames and login messages.</summary>
+/// <remarks>Login messages go to the callback instead of the session. The callback receives null when the connection is closed.</remarks>
 internal sealed class LoginFrames(IFrames socket, Func<LoginFrames, LoginMessage?, Task> heard) : IFrames
 {
     public void Say(LoginMessage message) => socket.SendAsync(message.ToBytes()).ContinueWith(sent => sent.Exception, TaskScheduler.Default);
@@ -15,7 +16,8 @@ internal sealed class LoginFrames(IFrames socket, Func<LoginFrames, LoginMessage
         while (await socket.ReceiveAsync().ConfigureAwait(false) is { } bytes)
         {
             if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
-            if (LoginMessage.TryRead(bytes, out var message)) await heard(this, message).ConfigureAwait(false);   // a later server may say more
+            // Unknown messages are ignored, because a newer server may send them.
+            if (LoginMessage.TryRead(bytes, out var message)) await heard(this, message).ConfigureAwait(false);
         }
         return null;
     }

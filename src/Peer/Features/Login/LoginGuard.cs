@@ -6,17 +6,18 @@ using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.App;
 
-/// <summary>Refuses an app's reads and writes while the server's last answer says that the store's user is not the one who is logged in.</summary>
+/// <summary>Refuses an app's reads and writes while the server's last answer says that the store's user is not logged in.</summary>
 /// <remarks>
+/// Calls are refused if another user is logged in. If no user is logged in, they are refused only when the app requires a login.
 /// The event loop reports the server's answers, and any thread may check. The last answer is stored, so an offline restart does not lift a refusal.
-/// The peer's own work is exempt, since syncing and signing out must still read the store.
+/// The peer's own work is exempt, because syncing and signing out must still read the store.
 /// </remarks>
 internal sealed class LoginGuard(IJournal journal, bool requireLogin)
 {
     private readonly AsyncLocal<bool> _isExempt = new();
     private volatile string _user = journal.TryGetSetting(Key, out var stored) ? Encoding.UTF8.GetString(stored.Span) : Own;
 
-    /// <summary>Why the app's calls are refused; null if they are allowed.</summary>
+    /// <summary>The reason why the app's calls are refused; null if they are allowed.</summary>
     public string? Refusal => _user switch
     {
         Other => "another user is logged in, and this store belongs to the first one",
@@ -27,22 +28,23 @@ internal sealed class LoginGuard(IJournal journal, bool requireLogin)
     /// <summary>Exempts the rest of the calling async method, and all tasks that it starts.</summary>
     public void ExemptCurrentTask() => _isExempt.Value = true;
 
+    /// <summary>Throws if the app's calls are refused and the current task is not exempt.</summary>
     /// <exception cref="HhsException">The app's calls are refused.</exception>
     public void ThrowIfRefused()
     {
         if (Refusal is { } why && !_isExempt.Value) throw new HhsException(new(RejectCode.Declined, why));
     }
 
-    /// <summary>The server has named the user who is logged in.</summary>
+    /// <summary>Records whether the user that the server reports is the owner of the store.</summary>
     public void OnUser(bool isOwn) => Set(isOwn ? Own : Other);
 
-    /// <summary>The server has answered "not logged in".</summary>
+    /// <summary>Records that the server has answered "not logged in".</summary>
     public void OnNotLoggedIn()
     {
         if (requireLogin && _user == Own) Set(Nobody);
     }
 
-    // If the store is full, the answer still counts until the app ends.
+    // If the store is full, the answer is not stored, but it still applies until the app exits.
     private void Set(string user)
     {
         if (user == _user) return;

@@ -4,7 +4,9 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Peer;
 
-/// <summary>The JSON form of <see cref="SyncState.Rejected"/>: objects with <c>Before</c> and <c>Version</c>. It is public for generated JSON code.</summary>
+/// <summary>
+/// Converts <see cref="SyncState.Rejected"/> to and from JSON objects with <c>Before</c> and <c>Version</c>. It is public for generated JSON code.
+/// </summary>
 [EditorBrowsable(Never)]
 public sealed class RejectedWritesConverter : TuplesConverter<(Position Before, Position Version)>
 {

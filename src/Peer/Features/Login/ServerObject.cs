@@ -13,54 +13,56 @@ using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;
 
-/// <summary>One collection of an app's server at a device: the right in it, the keys that have signed, and which writes are saved.</summary>
+/// <summary>
+/// The device's state for one collection of an app's server: the user's access, the signing keys, and the writes that the server has saved.
+/// </summary>
 internal sealed class ServerObject(string name, SecretKey device)
 {
-    private readonly List<SecretKey> _writers = [device];   // the last one signs; the server has retired the others
+    private readonly List<SecretKey> _writers = [device];   // The last key signs new writes. The server has retired the earlier keys.
     private (object Of, IReadOnlyList<(Position, Position)> Runs) _rejected = (0, []);
     private (ContentHash Id, VoidedWrites Writes)? _voided;
 
     public string Name => name;
 
-    /// <summary>The object; null until the server has given access once.</summary>
+    /// <summary>The id of the object; null until the server has granted access for the first time.</summary>
     public ContentHash? Id { get; set; }
 
     public string Kind { get; set; } = "";
 
-    /// <summary>The server's last answer.</summary>
+    /// <summary>The user's access, according to the server's last answer.</summary>
     public Access Access { get; set; }
 
-    /// <summary>Entries that the server has shown to have.</summary>
+    /// <summary>The version that the server is known to have stored.</summary>
     public Position Saved { get; set; } = Position.Empty;
 
-    /// <summary>Rejected writes among the first so many entries are not shown any more.</summary>
+    /// <summary>The length of the log at the last dismissal. Rejected writes before this index are no longer reported.</summary>
     public int Dismissed { get; set; }
 
-    /// <summary>Whether the server has answered on this connection.</summary>
+    /// <summary>Whether the server has answered the request for this collection on the current connection.</summary>
     public bool IsAnswered { get; set; }
 
     public string? Trouble { get; set; }
 
-    /// <summary>The state after the last look, without the connection.</summary>
+    /// <summary>The last computed sync state, without the connection status; null before the first computation.</summary>
     public SyncState? State { get; set; }
 
-    /// <summary>Whether <see cref="State"/> rests on what the server has said on this connection.</summary>
+    /// <summary>Whether <see cref="State"/> is based on the server's answers on the current connection.</summary>
     public bool IsStateCurrent { get; set; }
 
-    /// <summary>Files that the server has confirmed, each with the server's count of restarts at that time.</summary>
+    /// <summary>The attachments that the server has confirmed, each with the server's restart count at that time.</summary>
     public Dictionary<ContentHash, int> SavedFiles { get; } = [];
 
-    /// <summary>Files that only rejected writes name. They are reported with those writes, and do not count as unsaved.</summary>
+    /// <summary>The attachments that only rejected writes refer to. They are reported with those writes, and do not count as unsaved.</summary>
     public IReadOnlySet<ContentHash> RejectedFiles { get; private set; } = new HashSet<ContentHash>();
 
-    /// <summary>Whether this device has the right to write, or has had it.</summary>
+    /// <summary>Whether this device has write access now, or had it earlier.</summary>
     public bool MayHaveWritten => Access == Access.Write || _writers.Count > 1;
 
     public int Looks { get; set; }
 
     public SecretKey Writer => _writers[^1];
 
-    /// <summary>Marks the state as that of an earlier connection, and discards the counts of files that are under way.</summary>
+    /// <summary>Marks the state as belonging to an earlier connection, and discards the results of attachment counts that are in progress.</summary>
     public void OutdateState() => (IsStateCurrent, Looks) = (false, Looks + 1);
 
     public void RetireWriter() =>
@@ -77,14 +79,14 @@ internal sealed class ServerObject(string name, SecretKey device)
         return read;
     }
 
-    /// <summary>Takes the frontier that the server has announced. After a lost disk, that is less than before.</summary>
+    /// <summary>Updates <see cref="Saved"/> from the heads that the server has announced. The version can move back if the server has lost data.</summary>
     public void Heard(Position announced, DagLog log)
     {
         ContentHash[] tips = announced.All(log.Contains) ? [.. announced] : [.. announced.Concat(Saved).Where(log.Contains).Distinct()];
         if (log.TryVersion(Position.Of(tips), out var version)) Saved = log.PositionOf(log.MinimalCover(version));
     }
 
-    /// <summary>The writes of other devices that a restored server has voided.</summary>
+    /// <summary>Returns the tracker for other devices' writes that a restored server has voided.</summary>
     public VoidedWrites Voided(IJournal journal)
     {
         var id = Id!.Value;
@@ -92,7 +94,7 @@ internal sealed class ServerObject(string name, SecretKey device)
         return _voided!.Value.Writes;
     }
 
-    /// <summary>The state, without the connection and the files. Null while the object cannot be read yet.</summary>
+    /// <summary>Computes the sync state, without the connection status and the attachments. Returns null while the object cannot be read yet.</summary>
     public SyncState? StateOf(LoopReplica replica, IJournal journal)
     {
         if (replica is not { IsHere: true, Object: GuardedObject target }) return null;
@@ -111,7 +113,7 @@ internal sealed class ServerObject(string name, SecretKey device)
             RejectedFiles = files;
         }
         int unsaved = log.EntriesBetween(saved, now).Count(entry => (target.Authority is null || KeyOf(entry) >= 0) && !IsRejected(entry));
-        // The answer of the server can come before the grant.
+        // The server's answer can arrive before the entry that grants the permission.
         bool isGranted = (bool)new WriterMessages.MayWrite(Writer.KeyId).Answer(target, now);
         return new(Access == Access.Write && !isGranted ? Access.Read : Access, SyncStatus.Offline, null, unsaved, _rejected.Runs);
 
@@ -120,7 +122,7 @@ internal sealed class ServerObject(string name, SecretKey device)
 
         int KeyOf(int entry) => keys.IndexOf(target.Authority?.AuthorOf(entry) ?? "");
 
-        // A removed user is not sent her revocation.
+        // A removed user does not receive the revocation. So without access, the unsaved writes of a retired key count as rejected.
         bool IsRejected(int entry) => KeyOf(entry) is >= 0 and var key && key < keys.Count - 1
             && (counts?.Invoke(entry) == false || (Access == Access.None && !log.Includes(saved, entry)));
     }

@@ -4,30 +4,30 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Peer;
 
-/// <summary>State of the connection to an app's server.</summary>
+/// <summary>The state of the connection to an app's server.</summary>
 public enum SyncStatus
 {
-    /// <summary>The server cannot be reached, or cannot check your access now. It is tried again.</summary>
+    /// <summary>The server cannot be reached, or cannot check your access now. The peer tries again automatically.</summary>
     Offline,
 
-    /// <summary>Changes come and go.</summary>
+    /// <summary>The server is connected, and changes are sent and received.</summary>
     Online,
 
-    /// <summary>The login has ended. Your writes stay, and sync after the next login of the same user.</summary>
+    /// <summary>The login has ended. Your writes stay on the device, and sync after the next login of the same user.</summary>
     Expired,
 
-    /// <summary>The server has another identity than before, so nothing syncs. Your data stays.</summary>
+    /// <summary>The server's key has changed, so nothing syncs. Your data stays on the device.</summary>
     OtherServer,
 }
 
-/// <summary>State of the sync of one collection with an app's server. Source: docs/login.md.</summary>
-/// <param name="Access">What you may do now.</param>
-/// <param name="Status">The connection.</param>
-/// <param name="Trouble">Why it is not online; else null.</param>
-/// <param name="Unsaved">Your writes and files that the server has not stored yet.</param>
+/// <summary>The state of one collection's sync with an app's server. Source: docs/login.md.</summary>
+/// <param name="Access">Your current access to the collection.</param>
+/// <param name="Status">The state of the connection.</param>
+/// <param name="Trouble">The reason why the collection is not online; null if it is online, or if no reason is known.</param>
+/// <param name="Unsaved">The number of your writes and files that the server has not stored yet.</param>
 /// <param name="Rejected">
-/// Your writes that count nowhere, since you had lost the right. After a restore of the server, also the saved writes of others that no longer count.
-/// Each is the difference of two versions.
+/// Your writes that all devices ignore, because you had lost write access. After the server is restored from a backup, the list also has saved writes
+/// of other users that are now ignored. Each item is the difference between two versions.
 /// </param>
 public sealed record SyncState(
     Access Access, SyncStatus Status, string? Trouble, int Unsaved,

@@ -18,10 +18,11 @@ namespace Hhs.Peer.Login;
 internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, Device device)
 {
     private readonly HashSet<ServerObject> _moved = [], _awaited = [], _toKeep = [];
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);   // an app must not go on in the loop
+    // Continuations are asynchronous, because app code must not run on the loop.
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The state of an object, now and after each change of it.</summary>
-    /// <exception cref="HhsException">The object is not the server's.</exception>
+    /// <summary>Returns the current sync state of a collection, and then each new state.</summary>
+    /// <exception cref="HhsException">The object does not belong to the server.</exception>
     public async IAsyncEnumerable<SyncState> StatesAsync(ContentHash id, [EnumeratorCancellation] CancellationToken cancel)
     {
         await Loop.DoAsync(() => Look(Of(id))).ConfigureAwait(false);
@@ -29,7 +30,7 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
         while (true) yield return told = await UntilAsync(() => StateOf(Of(id)) is var now && now != told ? now : null, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Shows the writes that were rejected by now no more.</summary>
+    /// <summary>Stops reporting the writes of a collection that have been rejected so far.</summary>
     public void Dismiss(ContentHash id)
     {
         var (named, log) = (Of(id), objects.Get(id).Local!.Replica.Log);
@@ -69,7 +70,8 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
     public void Moved(ContentHash id)
     {
         if (!login.Collections.TryGetValue(id, out var named) || !_moved.Add(named)) return;
-        if (named.State is null or { Unsaved: 0 }) Loop.Post(() => Look(named));   // somebody waits to open it, or "saved" must not outlast a write
+        // Refresh without delay, because a caller may be waiting to open the collection, or the state "saved" may have just become false.
+        if (named.State is null or { Unsaved: 0 }) Loop.Post(() => Look(named));
         else Loop.After(LookAfter, () => Look(named));
     }
 
@@ -111,12 +113,13 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
     private SyncState? StateOf(ServerObject named)
     {
         if (named.State is not { } state) return null;
-        if (login.IsRevoked) return state with { Status = SyncStatus.Expired, Trouble = LoginClient.Revoked };   // also while it dials again
+        // This also applies while the device reconnects.
+        if (login.IsRevoked) return state with { Status = SyncStatus.Expired, Trouble = LoginClient.Revoked };
         if (!login.IsConnected) return state with { Status = login.Failure?.Status ?? SyncStatus.Offline, Trouble = login.Failure?.Why };
         return IsOnline(named) ? state with { Status = SyncStatus.Online } : state with { Trouble = named.Trouble };
     }
 
-    // "Online" with nothing unsaved means "saved", so it waits for a count that rests on this connection: the server may have been restored.
+    // "Online" with no unsaved writes means "saved". So it requires a count from the current connection, because the server may have been restored.
     private static bool IsOnline(ServerObject named) => named is { IsAnswered: true, IsStateCurrent: true } && named.State?.Access == named.Access;
 
     private void Look(ServerObject named)
@@ -127,7 +130,8 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
         var state = isHere || isSynced ? Judge(named) : null;
         if (!isHere && state?.Access == named.Access) new LocalNames(Journal).Give(named.Name, id);
         else if (!isHere && named is { IsAnswered: true, Access: not Access.None } && _awaited.Add(named))
-            Loop.After(LookAfter * 5, () => { if (_awaited.Remove(named)) Moved(id); });   // time alone ends a sync
+            // Check again later, because a sync can complete by time alone, without an event.
+            Loop.After(LookAfter * 5, () => { if (_awaited.Remove(named)) Moved(id); });
         if (state is not null) Take(named, state);
         Signal();
     }
@@ -135,12 +139,13 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
     private void Take(ServerObject named, SyncState state)
     {
         if (named.Access == Access.Write && _toKeep.Add(named)) Loop.After(KeepAfter, () => { if (_toKeep.Remove(named)) login.Keep(named); });
-        if (state.Unsaved > 0 && named.State is { Unsaved: 0 }) named.State = state;   // "saved" must not last while the files are counted
+        // Publish now, so that the state does not say "saved" while the files are counted.
+        if (state.Unsaved > 0 && named.State is { Unsaved: 0 }) named.State = state;
         if (HasFiles(named)) _ = AddFilesAsync(named, state, HasHeardServer(named), ++named.Looks);
         else (named.State, named.IsStateCurrent, named.Looks) = (state, HasHeardServer(named), named.Looks + 1);
     }
 
-    // The state is shown with its files, or it would say "saved" between a reference and its file.
+    // The state is published only with its unsaved files. Otherwise it would say "saved" when a reference is saved but its file is not.
     private async Task AddFilesAsync(ServerObject named, SyncState state, bool isCurrent, int look)
     {
         int files = await UnsavedFilesAsync(named).ConfigureAwait(false);
@@ -149,7 +154,8 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
             if (look == named.Looks)
             {
                 (named.State, named.IsStateCurrent) = (state with { Unsaved = state.Unsaved + files }, isCurrent);
-                if (files > 0 && login.IsConnected) Loop.After(KeepAfter, () => Moved(named.Id!.Value));   // no event tells of files
+                // Poll, because no event reports an uploaded file.
+                if (files > 0 && login.IsConnected) Loop.After(KeepAfter, () => Moved(named.Id!.Value));
             }
             Signal();
         }).ConfigureAwait(false);

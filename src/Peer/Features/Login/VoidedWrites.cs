@@ -7,19 +7,19 @@ using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;
 
-/// <summary>Finds the writes of other devices that counted in this copy of a collection, and no longer count.</summary>
+/// <summary>Finds the writes of other devices that once counted in this copy of a collection, and are now ignored (void).</summary>
 /// <remarks>
-/// A revocation voids the writes of a key that are outside its history. A server that was restored from a backup lacks writes that it had saved,
-/// so its revocations void those too. The server cannot distinguish them from late writes, but a device that has shown them can.
-/// The device stores its frontier as a checkpoint at the start of each connection. An older checkpoint stays while it has voided writes, until they
-/// are dismissed. A late write is void when it arrives, so it counts at no checkpoint and is not reported.
+/// A revocation voids the writes of a key that are outside the revocation's history. A server that was restored from a backup lacks writes that it had
+/// saved, so its revocations void those writes too. The server cannot distinguish them from late writes, but a device that has shown them can.
+/// The device stores its heads as a checkpoint at the start of each connection. An older checkpoint stays until its voided writes are dismissed.
+/// A late write is already void when it arrives, so it counts at no checkpoint and is not reported.
 /// </remarks>
 internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string?, bool> isOwnKey)
 {
     private Position[] _checkpoints = journal.TryGetSetting(Prefix + id, out var stored) ? Parse(stored.Span) : [];
     private (int[] Advances, int[] Entries)? _cache;
 
-    /// <summary>The voided entries. The same array is returned until the permissions or the checkpoints change.</summary>
+    /// <summary>Returns the log indices of the voided entries. The same array is returned until the permissions or the checkpoints change.</summary>
     public int[] In(ObjectAuthority authority)
     {
         int[] advances = [.. authority.Advances(authority.Scope.Log.FrontierVersion)];
@@ -28,18 +28,18 @@ internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string
         return cache.Entries;
     }
 
-    /// <summary>Makes the frontier a checkpoint. Call it before a connection delivers entries.</summary>
+    /// <summary>Stores the current heads as a checkpoint. Call it before a new connection delivers entries.</summary>
     public void AddCheckpoint(ObjectAuthority authority) =>
         Store([.. _checkpoints.Where(checkpoint => VoidedSince(checkpoint, authority).Any()), authority.Scope.Log.Frontier]);
 
-    /// <summary>Stops reporting the writes that are void at a frontier.</summary>
+    /// <summary>Stops reporting the writes that are void at the given version.</summary>
     public void Dismiss(Position frontier) => Store([frontier]);
 
     private IEnumerable<int> VoidedSince(Position checkpoint, ObjectAuthority authority)
     {
         var (log, now) = (authority.Scope.Log, authority.Scope.Log.FrontierVersion);
         if (!log.TryVersion(checkpoint, out var then)) return [];
-        // Judging is slow, so only the entries that a later ref-advance lacks are judged. Without a restore there are usually none.
+        // Evaluating permissions is slow, so only entries that are concurrent with a later permission update are evaluated. Without a restore, they are rare.
         var concurrent = log.EntriesBetween(then, now, authority.AdvanceFilter).SelectMany(advance => log.EntriesBetween(log.VersionOf(advance), then));
         var (countedThen, countsNow) = (authority.Counts(then), authority.Counts(now));
         return concurrent.Distinct().Where(entry => !isOwnKey(authority.AuthorOf(entry)) && !countsNow(entry) && countedThen(entry));

@@ -5,7 +5,7 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>A part of one object on the event loop: carries out what its <see cref="PartMachine"/> decides.</summary>
+/// <summary>Drives a partial copy of one object on the event loop, by executing the effects of its <see cref="PartMachine"/>.</summary>
 internal sealed class LoopPart : LoopReplica
 {
     public LoopPart(ContentHash id, PartTerms terms, LoopObjects objects) : base(id, objects)
@@ -29,7 +29,7 @@ internal sealed class LoopPart : LoopReplica
     {
         switch (effect)
         {
-            case ObjectEffect.Seek: break;   // it is looked for as long as the peer runs
+            case ObjectEffect.Seek: break;   // No timeout is needed, because the object is requested for as long as the peer runs.
             case ObjectEffect.Stands: Objects.Observe(this); break;
             default: base.CarryOut(effect); break;
         }

@@ -4,8 +4,8 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Carries out on the event loop what the peer's <see cref="PresenceMachine"/> decides. It is made when presence is first used.</summary>
-/// <remarks>Its links are the sessions.</remarks>
+/// <summary>Drives the peer's <see cref="PresenceMachine"/> on the event loop. It is created when presence is first used.</summary>
+/// <remarks>Each session is one link of the machine.</remarks>
 internal sealed class LoopPresence(Connections connections)
 {
     private readonly EventLoop _loop = connections.Loop;
@@ -41,7 +41,7 @@ internal sealed class LoopPresence(Connections connections)
                 break;
             case PresenceEffect.Send(Session session, var frames): session.Send(frames, () => Do(() => _machine.Drained(session, _loop.Now))); break;
             case PresenceEffect.Show(var watcher, var people): watcher.Show(people); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 }
