@@ -12,7 +12,7 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Node;
 
-#pragma warning disable CS1591   // each is the method of its name without a token, for programs that were built before there was one
+#pragma warning disable CS1591   // These overloads lack a CancellationToken. They keep programs working that were compiled before the token was added.
 
 public sealed partial class CapabilitiesHandle
 {

@@ -4,8 +4,10 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The fields that an <see cref="ObjectCopy"/> takes from a record, without the old values that a map keeps in them.</summary>
-/// <remarks>The field of an item holds it as it was added, and the fields of its properties stay after its removal. See <see cref="ItemLayout"/>.</remarks>
+/// <summary>Selects the fields that an <see cref="ObjectCopy"/> takes from a record, leaving out the outdated values that a map still stores.</summary>
+/// <remarks>
+/// An item's field holds the item as it was first added, and its property fields remain after the item is removed. See <see cref="ItemLayout"/>.
+/// </remarks>
 internal sealed class CopiedRecord
 {
     private readonly ReplicatedRecord _record;
@@ -18,15 +20,15 @@ internal sealed class CopiedRecord
     {
         (_record, _at, _view) = (record, at, record.View(at));
         _written = record.FieldsEver.ToHashSet(StringComparer.Ordinal);
-        // Names in a plain record can have slashes too, and such fields must not be lost.
+        // Field names in a plain record can contain slashes too. Such a record must not be mistaken for a map, or those fields would be lost.
         _isMap = _written.All(field => field == ItemLayout.Order || ItemLayout.Of(field).Key is not null)
             && _written.Any(field => ItemLayout.Of(field) is (not null, "") && HasProperties(_view.LastValue(field)));
     }
 
-    /// <summary>The fields of properties that were overwritten in another spelling, with their old values. <see cref="Fields"/> leaves them out.</summary>
+    /// <summary>The property fields that were overwritten under a name in different case, with their old values. <see cref="Fields"/> omits them.</summary>
     public Literal.Map OldSpellings => field ??= _isMap ? FindOldSpellings() : Literal.Map.Empty;
 
-    /// <summary>The fields of the copy that hold literals.</summary>
+    /// <summary>Returns the fields of the copy that hold literals rather than nested objects.</summary>
     public Literal.Map Fields()
     {
         var fields = new List<KeyValuePair<string, Literal>>();
@@ -35,7 +37,7 @@ internal sealed class CopiedRecord
         return Literal.Map.FromPairs([.. fields]);
     }
 
-    /// <summary>The elements of a nested list to copy. The order of a typed list can still have the keys of removed items.</summary>
+    /// <summary>Returns the elements of a nested list to copy. For the order of a typed list, it drops the keys of removed items.</summary>
     public IEnumerable<Literal> Elements(string field, IEnumerable<Literal> all) =>
         _isMap && field == ItemLayout.Order ? all.Where(element => element is not Literal.String key || Added(key.Value) is not null) : all;
 

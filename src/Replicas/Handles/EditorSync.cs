@@ -24,8 +24,9 @@ internal sealed class EditorSync(ObjectHandle handle)
         return new(written, version, splices);
     }
 
-    // A grant changes no letter, so an editor does not hear of it, and its version may lack it. A later one with the same text does as well.
-    // A refusal does not wait until the entries before it are durable: a second attempt might not see them, and write them again.
+    // Retries a refused write at the latest version if the text there is the same. Granting a permission changes no text, so the editor
+    // is not notified, and its version may lack the grant.
+    // A partly written edit is not retried: its entries may not be durable yet, so a second attempt could miss them and write them twice.
     private async Task<Position> WriteGrantedAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
     {
         try

@@ -5,11 +5,11 @@ namespace Hhs.Actors.Node;
 /// <summary>Argument checks of public calls. They run on the caller's thread, before anything is sent to an object.</summary>
 internal static class Given
 {
-    /// <summary>The argument itself.</summary>
-    /// <exception cref="ArgumentNullException">It is null.</exception>
+    /// <summary>Returns the argument if it is not null.</summary>
+    /// <exception cref="ArgumentNullException">The argument is null.</exception>
     public static T NotNull<T>(T value, [CallerArgumentExpression(nameof(value))] string name = "") => value ?? throw new ArgumentNullException(name);
 
-    /// <summary>A copy of a list, so that the caller can go on changing the list.</summary>
+    /// <summary>Returns a copy of the list, so that the caller's later changes to the list have no effect.</summary>
     /// <exception cref="ArgumentNullException">The list or an item is null.</exception>
     public static T[] Items<T>(IEnumerable<T> items, [CallerArgumentExpression(nameof(items))] string name = "")
     {

@@ -6,17 +6,17 @@ using Hhs.Model.Types.GrowSet;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>A replicated set to which elements are only ever added.</summary>
+/// <summary>A handle to a replicated grow-only set: elements can be added, but never removed.</summary>
 public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<GrowSetDelta>(handle)
 {
-    /// <summary>The set as somebody saw it, who reads and writes there: see <see cref="ObjectHandle.At"/>.</summary>
+    /// <summary>Returns a handle that reads and writes the set at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public GrowSetHandle At(Position version) => new(Object.At(version));
 
-    /// <summary>Adds any number of elements.</summary>
-    /// <remarks>An operation holds 1,024. More is several, and the last one's entry is answered; if one fails, those before it are stored.</remarks>
+    /// <summary>Adds any number of elements, and returns the hash of the last entry written.</summary>
+    /// <remarks>One operation holds up to 1,024 elements, so larger inputs are split. If an operation fails, the earlier operations stay stored.</remarks>
     public Task<ContentHash> AddAsync(params IReadOnlyList<Literal> elements) => AddAsync(elements, CancellationToken.None);
 
-    /// <summary>The same, with a token that ends the wait.</summary>
+    /// <inheritdoc cref="AddAsync(IReadOnlyList{Literal})"/>
     public async Task<ContentHash> AddAsync(IReadOnlyList<Literal> elements, CancellationToken cancel)
     {
         ContentHash entry = default;
@@ -25,13 +25,13 @@ public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<Gro
         return entry;
     }
 
-    /// <summary>Whether an element is in the set.</summary>
+    /// <summary>Returns whether the set contains the element.</summary>
     public Task<bool> ContainsAsync(Literal element, [Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<bool>(new GrowSetMessages.Contains(Given.NotNull(element)), at, cancel);
 
-    /// <summary>The elements, in ordinal order of their hashes.</summary>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Returns the elements, in ordinal order of their hashes.</summary>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<IReadOnlyList<Literal>> ElementsAsync([Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<Literal>>(new GrowSetMessages.GetElements(), at, cancel);
 }

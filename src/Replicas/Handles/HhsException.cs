@@ -2,30 +2,30 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>An operation was refused.</summary>
+/// <summary>The exception that is thrown when an operation is refused or cannot be completed.</summary>
 public class HhsException : Exception
 {
-    /// <summary>A refusal.</summary>
+    /// <summary>Creates the exception for a reason. The reason's detail becomes the message.</summary>
     public HhsException(Reject why) : this(why, why.Detail)
     {
     }
 
-    /// <summary>A refusal whose message tells people more than the reason that code compares.</summary>
+    /// <summary>Creates the exception with a more detailed message, while <see cref="Why"/> stays a fixed value that code can compare.</summary>
     internal HhsException(Reject why, string message) : base(message) => Why = why;
 
-    /// <summary>The refusal of a call that cannot be done as it was asked.</summary>
+    /// <summary>Creates the exception for an invalid call, with the code <see cref="RejectCode.InvalidOperation"/>.</summary>
     internal static HhsException Invalid(string why) => new(new(RejectCode.InvalidOperation, why));
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the refusal: an error code and a description.</summary>
     public Reject Why { get; }
 
-    /// <summary>The entries that a write of a step has made before it was refused; null for none.</summary>
+    /// <summary>The entries that a write inside an undo step created before it was refused; null if there are none.</summary>
     internal IReadOnlyList<ContentHash>? Written { get; init; }
 }
 
-/// <summary>Nothing of the object is here yet, so it can be neither read nor written.</summary>
+/// <summary>The exception that is thrown when you read or write an object whose data has not arrived yet.</summary>
 /// <remarks>
-/// The first entry of a followed object comes as soon as a peer that has it is connected: <see cref="ObjectHandle.WhenHereAsync"/> waits for that.
+/// The object's first entry arrives as soon as a peer that has the object connects. <see cref="ObjectHandle.WhenHereAsync"/> waits for that.
 /// </remarks>
 public sealed class ObjectNotHereException(ContentHash id)
     : HhsException(new(RejectCode.Declined, $"object {id} is not here yet: it arrives when a peer that has it is connected"))

@@ -3,30 +3,30 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Host of the objects that handles speak to. Errors are <see cref="HhsException"/>.</summary>
+/// <summary>The node or peer that runs the objects behind handles. Its methods report errors as <see cref="HhsException"/>.</summary>
 internal interface IObjectHost : IPresenceHost
 {
-    /// <summary>The notes of this device about members and links.</summary>
+    /// <summary>This device's own notes about members and invitations: names, expiry times and revoked devices.</summary>
     IOwnNotes Notes { get; }
 
-    /// <summary>The clock that its sync runs on.</summary>
+    /// <summary>The clock that the host uses for sync.</summary>
     TimeProvider Time { get; }
 
-    /// <summary>Says something of <see cref="ObjectProtocol"/> to an object, and answers what comes back.</summary>
+    /// <summary>Sends an <see cref="ObjectProtocol"/> message to an object, and returns the response.</summary>
     Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default);
 
-    /// <summary>Waits until something of an object is here, however long it takes.</summary>
+    /// <summary>Waits without a timeout until the object's first entry has arrived, and returns the object's status.</summary>
     Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel);
 
-    /// <summary>An invitation to an object, for others to find it.</summary>
+    /// <summary>Creates the text of an invitation by which other peers can find an object.</summary>
     /// <param name="id">The object.</param>
-    /// <param name="link">Key of a link that lets them in; null for none.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="link">The secret key that gives access to a private object; null for an invitation without access.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel);
 
-    /// <summary>Waits until a peer that an invitation names has the opening of its link. A host that stays connected need not wait.</summary>
+    /// <summary>Waits until a peer named in the invitation has the entry that opens the invitation. A host that stays connected need not wait.</summary>
     Task DeliverAsync(string invitation, CancellationToken cancel) => Task.CompletedTask;
 
-    /// <summary>An object's changes from now on; with a question, its answer is among them, at its place.</summary>
+    /// <summary>Streams an object's changes from now on. If a query is given, its result appears in the same stream, in order with the changes.</summary>
     IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, CancellationToken cancel);
 }

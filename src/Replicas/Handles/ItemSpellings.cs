@@ -4,22 +4,22 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Properties of an item whose names differ only in case. A C# class reads them as one property, and the later write counts.</summary>
+/// <summary>Compares the properties of a map item whose names differ only in case. A C# class reads them as one property, and the later write wins.</summary>
 internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, string key)
 {
-    /// <summary>Whether the field of a property was written after that of another one. Both fields must have a write.</summary>
+    /// <summary>Returns whether one property's field was written after the other property's field. Both fields must have been written.</summary>
     public bool IsLater(string property, string other)
     {
         var log = record.Scope.Log;
         var (at, otherAt) = (EntryOf(property)!.Value, EntryOf(other)!.Value);
         if (log.Includes(log.VersionOf(at), otherAt)) return true;
         if (log.Includes(log.VersionOf(otherAt), at)) return false;
-        return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // concurrent
+        return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // The writes are concurrent, so the higher hash wins.
     }
 
-    /// <summary>The properties with a value that a later write in another spelling has replaced.</summary>
-    /// <param name="added">The item as it was added.</param>
-    /// <param name="changed">The properties that have fields.</param>
+    /// <summary>Returns the properties, with their values, that a later write replaced under a name in different case.</summary>
+    /// <param name="added">The item as it was first added.</param>
+    /// <param name="changed">The names of the properties that have fields of their own.</param>
     public IEnumerable<KeyValuePair<string, Literal>> Overwritten(Literal added, IEnumerable<string> changed)
     {
         var first = added as Literal.Map ?? Literal.Map.Empty;
@@ -40,5 +40,5 @@ internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, st
         bool AreDistinct(string a, string b) => EntryOf(a) == EntryOf(b) || (first[a] is { } one && first[b] is { } other && !one.Equals(other));
     }
 
-    private int? EntryOf(string property) => view.Entries(ItemLayout.Field(key, property)) is [_, ..] entries ? entries[Conflict.Shown] : null;
+    private int? EntryOf(string property) => view.Entries(ItemLayout.Field(key, property)) is [_, ..] entries ? entries[ConflictWinner.Index] : null;
 }

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Node;
 /// </remarks>
 internal sealed class MembershipEditor(ObjectHandle handle)
 {
-    /// <summary>Lets in by a card, and answers the member as the object has it then.</summary>
+    /// <summary>Adds the person and device on a card, and returns the member as the object lists them afterwards.</summary>
     public async Task<MembershipResult> AddAsync(Card card, MemberRight right, CancellationToken cancel)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
@@ -25,7 +25,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         throw NotSo($"the device {device} of {person} is not in");
     }
 
-    /// <summary>The same by a key.</summary>
+    /// <summary>Adds a person whose card the object already has. The key can be the person's or that of one of the person's devices.</summary>
     public async Task<MembershipResult> AddAsync(KeyId key, MemberRight? right, CancellationToken cancel)
     {
         string person = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Anybody(key.ToString())?.Person ?? key.ToString();
@@ -36,7 +36,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         throw NotSo($"{key} is not in");
     }
 
-    /// <summary>Removes a person, and answers whom the key stood for.</summary>
+    /// <summary>Removes the person with this person or device key, and returns that person.</summary>
     public async Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel)
     {
         var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.SendAway(key.ToString()), cancel).ConfigureAwait(false);
@@ -57,7 +57,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         return invitation;
     }
 
-    /// <summary>Opens a link, and keeps its end and its guest's name. Whoever has its key may come in by it.</summary>
+    /// <summary>Opens an invitation in the object's log, and stores its expiry time and guest name. Anyone with the invitation's key can then join.</summary>
     public async Task OpenLinkAsync(SecretKey link, AccessInvitationTerms terms, CancellationToken cancel)
     {
         if (terms.For is { } name && handle.Host.Notes.WhyNoName(name) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
@@ -75,11 +75,12 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         return closed is { IsOpen: false } ? entry : throw NotSo($"the invitation {link} is still open");
     }
 
-    /// <summary>Comes in by a link, as soon as its opening is here and all that the connected peers have: it may be closed by now.</summary>
-    /// <param name="link">The link's key.</param>
+    /// <summary>Joins a private object by an invitation. It retries with back-off until the entry that opens the invitation has arrived.</summary>
+    /// <remarks>Each attempt first syncs with the connected peers, because the invitation may have been closed since.</remarks>
+    /// <param name="link">The invitation's secret key.</param>
     /// <param name="card">This device's card.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The link is closed or used up, or is none for this person.</exception>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The invitation is closed or used up, or this person may not use it.</exception>
     public async Task ComeInAsync(SecretKey link, Card card, CancellationToken cancel)
     {
         var secret = new byte[SecretKey.SeedBytes];
@@ -113,7 +114,8 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "an invitation must expire in the future");
     }
 
-    // Before the right is given: with it, all devices of the person that have cards here get the key.
+    // Writes the person's known device revocations into the object. This must precede the grant, because the grant gives the key to
+    // every device of the person whose card the object has.
     private async Task BringStrikesAsync(string person, string device, CancellationToken cancel)
     {
         var known = await handle.Host.Notes.StrikesAsync().ConfigureAwait(false);

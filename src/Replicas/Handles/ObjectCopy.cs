@@ -9,13 +9,13 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Contents of an object, for a new one that has none of its past, nor its members.</summary>
-/// <param name="Create">The create payload of the new one.</param>
-/// <param name="Operations">What is written into it then.</param>
+/// <summary>The contents of an object, prepared for a new object that has neither its history nor its members.</summary>
+/// <param name="Create">The create payload of the new object.</param>
+/// <param name="Operations">The operations to write into the new object afterwards.</param>
 internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectCommand> Operations)
 {
-    /// <summary>Asks an object for that; answers an <see cref="ObjectCopy"/>.</summary>
-    /// <param name="Empty">The create payload of the new one without it; null for one with the options of this one.</param>
+    /// <summary>A query that returns an <see cref="ObjectCopy"/> of the object.</summary>
+    /// <param name="Empty">The create payload of the new object, without contents; null to use the options of the copied object.</param>
     public sealed record Get(Literal.Map? Empty) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -32,27 +32,31 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
             if (isSetOfObjects || lists is null || (lists.Count > 0 && schema is not null))
                 return new Reject(RejectCode.Unsupported, $"{type.Title} in which there are other objects cannot be copied");
             var value = ValueOf(target, at);
-            // What a schema requires is there from the first entry on.
+            // Fields that a schema requires must exist from the first entry on, so the contents go into the create payload.
             return schema is not null ? new ObjectCopy(empty.With("schema", schema).With("initial", value!), [])
                 : new ObjectCopy(empty, [.. OperationsFor(type.Name, value), .. lists.SelectMany(list => ListIn(list.Field, list.Items))]);
         }
     }
 
-    /// <summary>The value that a copy would have, which is the same for an object and its copy; answers a <see cref="PlainValue"/>.</summary>
+    /// <summary>A query for the value that a copy would have, as a <see cref="PlainValue"/>. An object and its copy return the same value.</summary>
     public sealed record GetValue : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => new PlainValue(ValueOf(target, at), null);
     }
 
-    /// <summary>The fields of a map that a copy leaves out because they were overwritten in another spelling; answers a <see cref="PlainValue"/>.</summary>
+    /// <summary>
+    /// A query for the map fields that a copy omits because they were overwritten under a name in different case. It returns a <see cref="PlainValue"/>.
+    /// </summary>
     public sealed record GetOldSpellings : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => new PlainValue(OldSpellingsOf(target, at), null);
     }
 
-    /// <summary>A copy that keeps every spelling of a property, since pages and dictionaries can read each; answers an <see cref="ObjectCopy"/>.</summary>
+    /// <summary>
+    /// A query for an <see cref="ObjectCopy"/> that retains every spelling of a property name, because pages and dictionaries can read each spelling.
+    /// </summary>
     public sealed record GetWithOldSpellings : IObjectQuery
     {
         /// <inheritdoc/>
@@ -60,12 +64,12 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         {
             object answer = new Get(null).Answer(target, at);
             if (answer is not ObjectCopy copy) return answer;
-            // The old spellings are written first, so the same one counts in the copy.
+            // The old spellings are written first, so that the same spelling wins in the copy.
             return copy with { Operations = [.. OperationsFor("record", OldSpellingsOf(target, at)), .. copy.Operations] };
         }
     }
 
-    /// <summary>An operation on the object that a field of a record holds.</summary>
+    /// <summary>A command that applies another command to the nested object in a record's field.</summary>
     public sealed record InField(string Field, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -77,14 +81,14 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         }
     }
 
-    // Only the value of a record can have parts of its history.
+    // Only a record's value can contain leftovers of its history, so only records are filtered.
     private static Literal? ValueOf(ReplicatedObject target, DagVersion at) =>
         target is ReplicatedRecord record ? new CopiedRecord(record, at).Fields() : target.Description?.Value?.Invoke(target, at);
 
     private static Literal.Map OldSpellingsOf(ReplicatedObject target, DagVersion at) =>
         target is ReplicatedRecord record ? new CopiedRecord(record, at).OldSpellings : Literal.Map.Empty;
 
-    // The lists that a record holds, as an app's list holds its order; null if it holds other objects.
+    // Returns the lists nested in a record, such as the order of a typed list. Returns null if the record holds another kind of nested object.
     private static List<(string Field, Literal.Array Items)>? ListsIn(ReplicatedObject target, DagVersion at)
     {
         var lists = new List<(string, Literal.Array)>();

@@ -50,29 +50,34 @@ public sealed partial class ObjectHandle
 
     // Identity and version
 
-    /// <summary>The object's id: what peers open it by, if it is not nested.</summary>
+    /// <summary>The object's id. Peers open the object by this id, unless the object is nested.</summary>
     public ContentHash Id { get; }
 
-    /// <summary>The id of its type; empty as long as nothing of a followed object is here.</summary>
+    /// <summary>
+    /// The id of the object's type. For an object that was opened before its data arrived, it is empty until <see cref="WhenHereAsync"/> completes.
+    /// </summary>
     public string TypeId { get; internal set; } = "";
 
-    /// <summary>What whoever writes has seen; null for all that is known here. See <see cref="At"/>.</summary>
+    /// <summary>The version at which this handle reads and writes; null if it uses the latest local version. See <see cref="At"/>.</summary>
     public Position? Version => _seen?.Version;
 
-    /// <summary>The object as somebody saw it: a page with a text open, for example, in which others write.</summary>
+    /// <summary>
+    /// Returns a handle that reads and writes at the given version, such as the version that an editor shows while other people keep writing.
+    /// </summary>
     /// <remarks>
-    /// Questions are answered from that version, and what is written is written there: index 5 is the one that was shown. It merges with what came meanwhile.
-    /// Writes through the handle are seen, too, so await each call before the next one.
-    /// Revocations, seals and transactions are refused at an earlier version: they decide about what others wrote.
+    /// Reads return the data at that version, and writes are based on it: index 5 means the index 5 that the user saw.
+    /// The writes then merge with newer changes.
+    /// Each write through the handle advances the handle's version, so await each call before the next one.
+    /// Revocations, seals and transactions are refused at an earlier version, because they affect the writes of other people.
     /// </remarks>
-    /// <param name="version">As <see cref="ObjectDelta.Version"/> or <see cref="ObjectProtocol.Status.Frontier"/> name it.</param>
+    /// <param name="version">A version from <see cref="ObjectDelta.Version"/> or <see cref="ObjectProtocol.Status.Frontier"/>.</param>
     public ObjectHandle At(Position version) => new(_host, Id)
     {
         Root = Root, Path = Path, TypeId = TypeId, Followed = Followed,
         _seen = new(Given.NotNull(version)), _isPrivate = _isPrivate,
     };
 
-    /// <summary>An object nested in this one, a set or record, at whatever depth.</summary>
+    /// <summary>Returns a handle to an object that is nested in this set or record. This object may itself be nested.</summary>
     /// <exception cref="HhsException">There is no such nested object.</exception>
     public async Task<ObjectHandle> NestedAsync(ContentHash child, CancellationToken cancel = default)
     {
@@ -84,88 +89,92 @@ public sealed partial class ObjectHandle
         return nested;
     }
 
-    /// <summary>What the handle speaks to.</summary>
+    /// <summary>The node or peer to which this handle sends its messages.</summary>
     internal IObjectHost Host => _host;
 
-    /// <summary>The object whose log it is in: itself, if it is not nested.</summary>
+    /// <summary>The id of the object that owns the log. It equals <see cref="Id"/> unless this object is nested.</summary>
     internal ContentHash Root { get; private init; }
 
-    /// <summary>The object in whose log it is, with all that is known.</summary>
+    /// <summary>A new handle to the root object, at the latest local version.</summary>
     internal ObjectHandle RootHandle => new(_host, Root);
 
-    // The type that a followed object is taken for, empty for any; null for one that was here when the handle was made.
+    // For an object opened before its data arrived: the expected type id, or empty for any type. Null if the object was already stored locally.
     internal string? Followed { get; init; }
 
-    /// <summary>The same object for who takes it for a private one, and is refused an open one: an id, a name or an invitation says nothing of that.</summary>
+    /// <summary>
+    /// Returns a handle to the same object that throws unless the object is private. An id, a name or an invitation does not prove that it is.
+    /// </summary>
     internal ObjectHandle OnlyPrivate() => new(_host, Id)
     {
         Root = Root, Path = Path, TypeId = TypeId, Followed = Followed, _seen = _seen, _isPrivate = false,
     };
 
-    /// <summary>The root object without the changes that are only here.</summary>
+    /// <summary>
+    /// Returns a handle to the root object that hides the changes that this device wrote before it learned of its removal. No member sees those changes.
+    /// </summary>
     internal ObjectHandle AsMembersSee() => new(_host, Root) { TypeId = TypeId, IsAsMembersSee = true };
 
-    // Ids from the root's child down to this object; none for a root.
+    // The ids from the root's child down to this object. The path is empty for a root.
     private IReadOnlyList<ContentHash> Path { get; init; } = [];
 
-    // Whether answers leave out what is only here.
+    // True if queries omit the changes that count only on this removed device.
     private bool IsAsMembersSee { get; init; }
 
     // Writing
 
-    /// <summary>Writes an operation; answers the entry's hash once it is durable.</summary>
+    /// <summary>Writes an operation, and returns the entry's hash once the entry is durable.</summary>
     /// <exception cref="HhsException">The operation is refused, or could not be stored.</exception>
     public Task<ContentHash> ApplyAsync(IObjectCommand command) => ApplyAsync(command, CancellationToken.None);
 
-    /// <summary>Writes an operation; answers the entry's hash once it is durable.</summary>
-    /// <param name="command">What makes the operation.</param>
-    /// <param name="cancel">Ends the wait: whether it is written then is not known. If it is cancelled before the call, nothing is written.</param>
+    /// <summary>Writes an operation, and returns the entry's hash once the entry is durable.</summary>
+    /// <param name="command">The command that builds the operation.</param>
+    /// <param name="cancel">Cancels the wait, but the write may still happen. If the token is already cancelled, nothing is written.</param>
     /// <exception cref="HhsException">The operation is refused, or could not be stored.</exception>
     public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
         EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)), cancel));
 
-    /// <summary>Writes the operation that settles a conflict.</summary>
-    /// <param name="conflict">A conflict of <see cref="ConflictsAsync(Position?, CancellationToken)"/>.</param>
-    /// <param name="choice">Index of the candidate to keep.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">There is no such candidate, the conflict has changed, or a capability is missing.</exception>
+    /// <summary>Resolves a conflict by writing the chosen candidate, and returns the entry's hash.</summary>
+    /// <param name="conflict">A conflict from <see cref="ConflictsAsync(Position?, CancellationToken)"/>.</param>
+    /// <param name="choice">The index of the candidate to keep.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">There is no such candidate, the conflict has changed, or you lack a permission.</exception>
     public Task<ContentHash> ResolveAsync(Conflict conflict, int choice, CancellationToken cancel = default) =>
         ApplyAsync(new ObjectMessages.Resolve(Given.NotNull(conflict), choice), cancel);
 
-    /// <summary>Makes the state of the object's capability object, as known here, count for this one.</summary>
+    /// <summary>Applies the latest locally known state of the object's permissions object to this object.</summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) =>
         ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);
 
-    /// <summary>The same with a writer's wishes for its stamp.</summary>
+    /// <summary>Writes an operation with the given writer name and mark in its stamp.</summary>
     internal Task<ContentHash> ApplyAsync(IObjectCommand command, Byline by) =>
         EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)) { By = by }, CancellationToken.None));
 
-    /// <summary>Writes several operations, each on top of the one before; done when all are durable. Those before one that is refused are written.</summary>
+    /// <summary>Writes several operations in sequence, and completes when all are durable. If one is refused, the earlier operations stay written.</summary>
     internal Task ApplyAllAsync(IReadOnlyList<IObjectCommand> commands, CancellationToken cancel = default) =>
         WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(Whole)]), cancel);
 
-    /// <summary>The same with a writer's wishes; answers the entries that were made.</summary>
+    /// <summary>Writes several operations with the given writer name and mark in their stamps, and returns the new entries.</summary>
     internal async Task<IReadOnlyList<ContentHash>> ApplyAllAsync(
         IReadOnlyList<IObjectCommand> commands, Byline by, CancellationToken cancel = default) =>
         (await WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(Whole)]) { By = by }, cancel).ConfigureAwait(false)).Entries!;
 
-    /// <summary>A handle at a version goes on from an entry that an earlier attempt has written there.</summary>
+    /// <summary>Advances a handle from <see cref="At"/> past an entry that an earlier attempt wrote at its version.</summary>
     internal void HasWritten(ContentHash entry) => _seen!.Add(entry);
 
     // Reading
 
-    /// <summary>Asks about the durable state.</summary>
-    /// <param name="query">The question.</param>
-    /// <param name="at">A version of the past, as entries of the log; null for all that is known.</param>
-    /// <exception cref="HhsException">The question does not fit the object, or there is no such version here.</exception>
+    /// <summary>Runs a query against the object's durable state, and returns the result.</summary>
+    /// <param name="query">The query.</param>
+    /// <param name="at">An earlier version to read; null for this handle's version, which is normally the latest.</param>
+    /// <exception cref="HhsException">The query does not fit the object's type, or the version is not known locally.</exception>
     public Task<T> AskAsync<T>(IObjectQuery query, Position? at = null) =>
         AskAsync<T>(query, at, CancellationToken.None);
 
-    /// <summary>Asks about the durable state.</summary>
-    /// <param name="query">The question.</param>
-    /// <param name="at">A version of the past, as entries of the log; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The question does not fit the object, or there is no such version here.</exception>
+    /// <summary>Runs a query against the object's durable state, and returns the result.</summary>
+    /// <param name="query">The query.</param>
+    /// <param name="at">An earlier version to read; null for this handle's version, which is normally the latest.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The query does not fit the object's type, or the version is not known locally.</exception>
     public async Task<T> AskAsync<T>(IObjectQuery query, Position? at, CancellationToken cancel)
     {
         var whole = Path.Reverse()
@@ -176,16 +185,18 @@ public sealed partial class ObjectHandle
         return answer is Reject why ? throw new HhsException(why) : (T)answer;
     }
 
-    /// <summary>What concurrent operations disagree about; empty for types in which nothing does.</summary>
+    /// <summary>Returns the conflicts between concurrent operations. The list is empty for types that have no conflicts.</summary>
     public Task<IReadOnlyList<Conflict>> ConflictsAsync([Optional] Position? at, CancellationToken cancel) =>
         AskAsync<IReadOnlyList<Conflict>>(new ObjectMessages.Conflicts(), at, cancel);
 
-    /// <summary>Which entries count, in the order asked: one whose author has lost the right concurrently does not.</summary>
+    /// <summary>
+    /// Returns for each entry, in the given order, whether it takes effect. An entry is ignored if its author concurrently lost the permission.
+    /// </summary>
     public Task<IReadOnlyList<bool>> CountingAsync(
         IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
         AskAsync<IReadOnlyList<bool>>(new ObjectMessages.Counting(Given.Items(entries)), null, cancel);
 
-    /// <summary>The log's entries in arrival order; a nested object is in its root's log.</summary>
+    /// <summary>Returns the log's entries in the order in which they arrived. For a nested object, it returns the log of the root.</summary>
     public async IAsyncEnumerable<Entry> LogAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
         for (int from = 0; ;)
@@ -200,21 +211,25 @@ public sealed partial class ObjectHandle
 
     // Subscribing to changes
 
-    /// <summary>Changes from now on, until cancelled. A reader that lags sees each change, later.</summary>
-    /// <remarks>Those of a followed object begin with all that is here, as one change from nothing, as soon as there is something.</remarks>
+    /// <summary>Streams the object's changes from now on, until cancelled. A slow reader misses no change.</summary>
+    /// <remarks>
+    /// If the object was opened before its data arrived, the stream begins with all local contents as one change, as soon as there are any.
+    /// </remarks>
     /// <exception cref="HhsException">
-    /// The object has stopped, or it moves to another node, or its node is gone: subscribe again, and read what may have been missed.
+    /// The object has stopped or is moving to another node, or its node is gone. Subscribe again, and reread the contents in case you missed a change.
     /// </exception>
     public IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, CancellationToken cancel = default) =>
         Followed is null
             ? SubscribeAsync<T>(Given.NotNull(delta), null, cancel)
             : ChangesAsync<T>(delta, Position.Empty, cancel);
 
-    /// <summary>All changes since a version that somebody has kept, as one, and then each until cancelled: for programs that go on where they were.</summary>
-    /// <param name="delta">The form in which it is told.</param>
-    /// <param name="since">As <see cref="ObjectDelta.Version"/> names it; the empty one for all that is here.</param>
-    /// <param name="cancel">Ends it.</param>
-    /// <exception cref="HhsException">The version is not here, since the store was restored from an older copy; or as for changes from now on.</exception>
+    /// <summary>Resumes from a saved version: streams everything since that version as one change, and then each new change until cancelled.</summary>
+    /// <param name="delta">Determines the form in which changes are reported.</param>
+    /// <param name="since">A version from <see cref="ObjectDelta.Version"/>, or the empty version to start with all local contents.</param>
+    /// <param name="cancel">Ends the stream.</param>
+    /// <exception cref="HhsException">
+    /// The version is unknown because the store was restored from an older backup, or the object has stopped or moved to another node.
+    /// </exception>
     public async IAsyncEnumerable<T> ChangesAsync<T>(
         IObjectDelta delta, Position since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
@@ -231,11 +246,11 @@ public sealed partial class ObjectHandle
                 begun = true;
                 if (so.Change is T all) yield return all;
             }
-            else if (begun) yield return (T)told;   // one that was told before is in it
+            else if (begun) yield return (T)told;   // Changes before the catch-up result are skipped, because that result includes them.
         }
     }
 
-    // With a question: its answer is among the changes, at its place, so that none is missed between the two.
+    // Subscribes to changes. If a query is given, its result appears in the same stream, so no change is lost between query and subscription.
     internal async IAsyncEnumerable<T> SubscribeAsync<T>(
         IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -244,10 +259,12 @@ public sealed partial class ObjectHandle
             yield return (T)change;
     }
 
-    /// <summary>What has changed since a version, and the frontier of the root's log. A private object's frontier has the grants that a write needs.</summary>
+    /// <summary>
+    /// Returns the changes since a version, and the heads of the root's log. The heads of a private object include the grants that a write needs.
+    /// </summary>
     /// <param name="version">The version.</param>
     /// <param name="wasFrontier">See <see cref="ObjectMessages.Since.WasFrontier"/>.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     internal async Task<ObjectMessages.Changed> ChangedSinceAsync(
         Position version, bool wasFrontier, CancellationToken cancel)
     {
@@ -259,17 +276,17 @@ public sealed partial class ObjectHandle
 
     // Status and sync
 
-    /// <summary>How the object stands here; for a nested one, how the root stands.</summary>
+    /// <summary>Returns the object's local status, such as its heads and number of entries. For a nested object, it returns the status of the root.</summary>
     public async Task<ObjectProtocol.Status> StatusAsync(CancellationToken cancel = default) =>
         (await SendAsync<ObjectProtocol.Status>(ObjectProtocol.GetStatus.Instance, cancel).ConfigureAwait(false));
 
-    /// <summary>How far the object has come up with its connected peers; for a nested one, how far the root has.</summary>
+    /// <summary>Returns the object's sync progress with its connected peers. For a nested object, it returns the progress of the root.</summary>
     public Task<SyncProgress> ProgressAsync(CancellationToken cancel = default) =>
         SendAsync<SyncProgress>(ObjectProtocol.GetProgress.Instance, cancel);
 
-    /// <summary>Waits until something of the object is here: at once for all but a followed one.</summary>
-    /// <param name="cancel">Ends the wait; the object stays followed.</param>
-    /// <exception cref="HhsException">The object is of another type than it was followed as.</exception>
+    /// <summary>Waits until the object's first entry has arrived. It completes at once if the object was stored locally when you opened it.</summary>
+    /// <param name="cancel">Cancels the wait. The node still fetches the object.</param>
+    /// <exception cref="HhsException">The object has a different type than the type that you opened it as.</exception>
     public async Task WhenHereAsync(CancellationToken cancel = default)
     {
         if (Followed is null || TypeId.Length > 0) return;
@@ -279,29 +296,31 @@ public sealed partial class ObjectHandle
         TypeId = status.TypeId;
     }
 
-    /// <summary>Waits until all is here that the connected peers have announced: for whoever joins, and reads at once.</summary>
-    /// <remarks>While no peer that has the object is connected, it waits for one. What peers write later is a change like any other.</remarks>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The object is of another type than it was followed as.</exception>
+    /// <summary>Waits until all changes that the connected peers have announced have arrived. Call it after joining, before the first read.</summary>
+    /// <remarks>If no connected peer has the object, the call waits for such a peer. Later writes of peers arrive as ordinary changes.</remarks>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object has a different type than the type that you opened it as.</exception>
     public async Task WhenSyncedAsync(CancellationToken cancel = default)
     {
         await WhenHereAsync(cancel).ConfigureAwait(false);
         await new SyncWait(SyncGoal.WeHaveTheirs).ForAsync(this, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Which version of the TypeScript original the object is shared with; for a nested one, the root.</summary>
+    /// <summary>Returns the release of the TypeScript version with which the object is shared. For a nested object, it returns that of the root.</summary>
     public Task<SharedOriginal> OriginalAsync(CancellationToken cancel = default) =>
         new ObjectHandle(_host, Root).AskAsync<SharedOriginal>(new SharedOriginal.Get(), null, cancel);
 
-    /// <summary>Shares the object with a version of the TypeScript original from now on; kept over restarts.</summary>
-    /// <remarks>Whoever listens to its changes has to do so again.</remarks>
-    /// <param name="original">The version, see <see cref="OriginalVersion"/>.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">There is no such version, or its log shows another: make a new object, and write the contents again.</exception>
+    /// <summary>Makes the object compatible with a release of the TypeScript version from now on. The setting survives restarts.</summary>
+    /// <remarks>Subscribers to the object's changes have to subscribe again.</remarks>
+    /// <param name="original">The release, see <see cref="OriginalVersion"/>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">
+    /// The release is unknown, or the log was written for another release. In that case, create a new object and write the contents again.
+    /// </exception>
     public Task ShareWithOriginalAsync(string original, CancellationToken cancel = default) =>
         SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShareWith(Given.NotNull(original)), cancel);
 
-    /// <summary>The same of a whole object, with only the peers that have one of these key ids; null for all peers.</summary>
+    /// <summary>Returns the sync progress of a full copy with only the peers that have one of these key ids; null means all peers.</summary>
     internal Task<SyncProgress> ProgressWithAsync(ContentHash[]? keys, CancellationToken cancel) =>
         keys is null
             ? ProgressAsync(cancel)
@@ -309,29 +328,35 @@ public sealed partial class ObjectHandle
 
     // Presence (docs/presence.md)
 
-    /// <summary>Presence: who has the object open now, and what they say. Each handle is one session. A nested object has the presence of its root.</summary>
+    /// <summary>
+    /// Shows who has the object open now, and shares values such as cursors. Each handle is one presence session.
+    /// A nested object uses the presence of its root.
+    /// </summary>
     public ObjectPresence Presence =>
         LazyInitializer.EnsureInitialized(ref _presence, () => new(this, PresenceSession.Make(SystemRandom.Instance)));
 
     // History (docs/history.md)
 
-    /// <summary>The latest changes, the latest first: when, by whom, and the versions before and after each. Rejected writes are left out.</summary>
-    /// <remarks>One answer has the whole changes among 10,000 entries, or more. For earlier ones ask at the last <see cref="HistoryChange.Before"/>.</remarks>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">Only a part of the object is here, or the version is not.</exception>
+    /// <summary>Returns the latest changes, newest first, with their times, authors, and versions before and after. Rejected writes are omitted.</summary>
+    /// <remarks>
+    /// One call returns a page: the complete changes among the latest 10,000 or more entries.
+    /// For the next page, pass the last <see cref="HistoryChange.Before"/>.
+    /// </remarks>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is a partial copy, or the version is not known locally.</exception>
     public Task<IReadOnlyList<HistoryChange>> HistoryAsync(Position? at = null, CancellationToken cancel = default) =>
         AskOfHistoryAsync<IReadOnlyList<HistoryChange>>(now => new HistoryMessages.GetChanges(now), at, cancel);
 
-    /// <summary>The difference of two versions, in the form in which the type tells its changes.</summary>
-    /// <param name="from">The old version, such as <see cref="HistoryChange.Before"/>. It can also be the later one.</param>
+    /// <summary>Returns the difference between two versions, in the same form in which the type reports its changes.</summary>
+    /// <param name="from">The old version, such as <see cref="HistoryChange.Before"/>. It may also be newer than <paramref name="to"/>.</param>
     /// <param name="to">The new version.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">Only a part of the object is here, or a version is not.</exception>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is a partial copy, or a version is not known locally.</exception>
     public async Task<ObjectDelta> CompareAsync(Position from, Position to, CancellationToken cancel = default) =>
         (await CompareAsync<ObjectDelta>(new HistoryMessages.Difference(), from, to, cancel).ConfigureAwait(false))! with { Version = to };
 
-    /// <summary>The same in another form; null where that has nothing to tell.</summary>
+    /// <summary>Returns the difference between two versions in the given form; null if that form has no difference to report.</summary>
     internal async Task<T?> CompareAsync<T>(
         IObjectDelta delta, Position from, Position to, CancellationToken cancel = default) where T : class
     {
@@ -340,14 +365,16 @@ public sealed partial class ObjectHandle
         return (T?)(await RootHandle.AskAsync<ObjectMessages.Changed>(since, end, cancel).ConfigureAwait(false)).Change;
     }
 
-    /// <summary>The change that has an entry, up to that entry: so it is what was listed, also if more has been written since.</summary>
+    /// <summary>
+    /// Returns the change that contains an entry, cut off after that entry. So it matches an earlier listing, even if the change has grown since.
+    /// </summary>
     /// <param name="entry">The entry's hash, or its first 6 or more characters.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">No change has such an entry, several entries begin so, or only a part of the object is here.</exception>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">No change contains such an entry, the prefix matches several entries, or this is a partial copy.</exception>
     internal Task<HistoryChange> FindChangeAsync(string entry, CancellationToken cancel = default) =>
         ChangeFinder.FindAsync(this, entry, cancel);
 
-    /// <summary>Asks a question of <see cref="HistoryMessages"/>, which is made of the time now.</summary>
+    /// <summary>Runs a query of <see cref="HistoryMessages"/>. The function builds the query from the current Unix time in milliseconds.</summary>
     internal async Task<T> AskOfHistoryAsync<T>(Func<long, IObjectQuery> query, Position? at, CancellationToken cancel)
     {
         await RequireHistoryAsync(cancel).ConfigureAwait(false);
@@ -356,51 +383,56 @@ public sealed partial class ObjectHandle
 
     // Undo (docs/undo.md)
 
-    /// <summary>Makes the object show what it did at a version, with all that is nested in it. The history stays, and gets new entries.</summary>
-    /// <param name="version">A version of the past.</param>
-    /// <param name="cancel">Ends the wait: whether it is written then is not known.</param>
-    /// <returns>The entries that were written; none if it shows that already.</returns>
-    /// <exception cref="HhsException">The type has no undo, the version is not here, or a right is missing.</exception>
+    /// <summary>Restores the contents of an earlier version, including all nested objects. It writes new entries and leaves the history intact.</summary>
+    /// <param name="version">The version to restore.</param>
+    /// <param name="cancel">Cancels the wait, but the write may still happen.</param>
+    /// <returns>The entries that were written; empty if the object already has those contents.</returns>
+    /// <exception cref="HhsException">The type does not support undo, the version is not known locally, or you lack a permission.</exception>
     public Task<IReadOnlyList<ContentHash>> RestoreAsync(Position version, CancellationToken cancel = default) =>
         PatchAsync(new PatchMessages.Restore(Given.NotNull(version)), cancel);
 
-    /// <summary>Takes back one change, and leaves what came later.</summary>
-    /// <param name="change">A change of <see cref="HistoryAsync"/>.</param>
-    /// <param name="cancel">Ends the wait: whether it is written then is not known.</param>
-    /// <returns>The entries that were written; none if nothing of the change is left. A counter's change is subtracted with each call.</returns>
-    /// <exception cref="HhsException">The type has no undo, the change is not here, or a right is missing.</exception>
+    /// <summary>Reverts one change, and leaves later changes in place.</summary>
+    /// <param name="change">A change from <see cref="HistoryAsync"/>.</param>
+    /// <param name="cancel">Cancels the wait, but the write may still happen.</param>
+    /// <returns>The entries that were written; empty if nothing of the change is left. A counter's change is subtracted again with each call.</returns>
+    /// <exception cref="HhsException">The type does not support undo, the change is not known locally, or you lack a permission.</exception>
     public Task<IReadOnlyList<ContentHash>> RevertAsync(HistoryChange change, CancellationToken cancel = default) =>
         RevertAsync(Given.NotNull(change).Version, change.Before, cancel);
 
-    /// <summary>Takes back the entries that a version has and an earlier one has not; answers the entries that were written.</summary>
+    /// <summary>Reverts the entries that are in <paramref name="version"/> but not in <paramref name="before"/>, and returns the new entries.</summary>
     internal Task<IReadOnlyList<ContentHash>> RevertAsync(
         Position version, Position before, CancellationToken cancel = default) =>
         PatchAsync(new PatchMessages.Revert(version, before), cancel);
 
-    /// <summary>Takes back entries of the root's log, whatever in it they are about; answers the entries that were written. To undo those is to redo.</summary>
+    /// <summary>
+    /// Reverts entries of the root's log, whichever nested objects they changed, and returns the new entries. Undoing the new entries is a redo.
+    /// </summary>
     internal Task<IReadOnlyList<ContentHash>> UndoAsync(
         IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
         RootHandle.ApplyAllAsync([new PatchMessages.Undo([.. entries])], new Byline(), cancel);
 
     // Members of a private object (docs/protocol/private.md)
 
-    /// <summary>Who reads and writes the object, in the order of their key ids.</summary>
-    /// <exception cref="HhsException">The object is open: it has no members, and whoever knows its id can read it.</exception>
+    /// <summary>Returns the members of a private object, ordered by key id.</summary>
+    /// <exception cref="HhsException">The object is not private. It has no members, and anyone who knows its id can read it.</exception>
     public async Task<IReadOnlyList<ObjectMember>> MembersAsync(CancellationToken cancel = default) =>
         await NamedAsync((await AllPeopleAsync(cancel).ConfigureAwait(false)).Persons).ConfigureAwait(false);
 
-    /// <summary>Guests who are out because their invitation was closed elsewhere while they came. Each has the right that it would have given.</summary>
-    /// <remarks>Anybody who saw the invitation can be among them. Each stays here until a manager adds or removes the person by the key id.</remarks>
-    /// <exception cref="HhsException">The object is open.</exception>
+    /// <summary>Returns the guests who did not become members, because another device closed their invitation while they were joining.</summary>
+    /// <remarks>
+    /// Each guest is listed with the right that the invitation would have given. Anyone who saw the invitation can be among them.
+    /// A guest stays on this list until a manager adds or removes the person by key id.
+    /// </remarks>
+    /// <exception cref="HhsException">The object is not private.</exception>
     public async Task<IReadOnlyList<ObjectMember>> LateGuestsAsync(CancellationToken cancel = default) =>
         await NamedAsync((await AllPeopleAsync(cancel).ConfigureAwait(false)).Late).ConfigureAwait(false);
 
-    /// <summary>Lets somebody read or write, with the device on a card. Who may more already keeps that.</summary>
-    /// <remarks>The person's devices that are known to be removed, in any private object here, stay out.</remarks>
-    /// <param name="card">What <c>HhsNode.CardAsync</c> answers on that device, or <c>hhs id --card</c> shows there.</param>
-    /// <param name="right">The least that the person may do: anything but <see cref="MemberRight.Own"/>.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">That is no card or one of a removed device, the object is open, or you may not let others in.</exception>
+    /// <summary>Adds a person to a private object, with the device on a card. A member who already has a higher right retains it.</summary>
+    /// <remarks>Devices of the person that are known to be revoked, in any private object on this device, get no access.</remarks>
+    /// <param name="card">The result of <c>HhsNode.CardAsync</c> or <c>hhs id --card</c> on the person's device.</param>
+    /// <param name="right">The minimum right of the person: any value except <see cref="MemberRight.Own"/>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The card is invalid or belongs to a revoked device, the object is not private, or you may not add members.</exception>
     public Task<ContentHash> AddMemberAsync(
         string card, MemberRight right = MemberRight.Write, CancellationToken cancel = default)
     {
@@ -411,11 +443,11 @@ public sealed partial class ObjectHandle
             : Task.FromException<ContentHash>(new HhsException(why));
     }
 
-    /// <summary>Lets in somebody whose card the object has already: a guest who came too late or is one too many, or a former member.</summary>
-    /// <param name="key">Key id of the person, or of one of the person's devices.</param>
-    /// <param name="right">The least that the person may do; null for what the guest's invitation gave, and else to write.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The key is nobody's here, the object is open, or you may not let others in.</exception>
+    /// <summary>Adds a person whose card the object already has: a former member, or a guest whose invitation was closed or used up.</summary>
+    /// <param name="key">The key id of the person, or of one of the person's devices.</param>
+    /// <param name="right">The minimum right of the person. Null means the right of the guest's invitation, or the right to write if there was none.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object does not know the key, the object is not private, or you may not add members.</exception>
     public Task<ContentHash> AddKnownMemberAsync(
         KeyId key, MemberRight? right = null, CancellationToken cancel = default)
     {
@@ -423,18 +455,20 @@ public sealed partial class ObjectHandle
         return EntryAsync(AddAsync(key, right, cancel));
     }
 
-    /// <summary>Removes a person, with all devices: they keep what they have read, and get nothing new.</summary>
-    /// <remarks>Links that the person has opened or came by are closed. <see cref="LinksAsync"/> answers those that stay open.</remarks>
-    /// <param name="person">Key id of the person, or of one of the person's devices.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The key is an owner's or nobody's here, the object is open, or you may not remove this person.</exception>
+    /// <summary>Removes a member with all their devices. The person still has the data received so far, but cannot read new changes.</summary>
+    /// <remarks>Invitations that the person created or joined by are closed. <see cref="LinksAsync"/> returns the invitations that stay open.</remarks>
+    /// <param name="person">The key id of the person, or of one of the person's devices.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The key is unknown or belongs to an owner, the object is not private, or you may not remove this person.</exception>
     public Task<ContentHash> RemoveMemberAsync(KeyId person, CancellationToken cancel = default) =>
         EntryAsync(RemoveAsync(person, cancel));
 
-    /// <summary>The status as it is now, and again whenever <see cref="ObjectProtocol.Status.Access"/> has changed, until cancelled.</summary>
-    /// <remarks>A removal is no change of the contents: those stay as they were. So this is where an app hears of it.</remarks>
-    /// <param name="cancel">Ends it.</param>
-    /// <exception cref="HhsException">The object has stopped, or it moves to another node: subscribe again.</exception>
+    /// <summary>Streams the current status, and then the status after each change of <see cref="ObjectProtocol.Status.Access"/>, until cancelled.</summary>
+    /// <remarks>
+    /// Use it to learn that this device was removed. A removal leaves the contents unchanged, so a subscription to the contents does not report it.
+    /// </remarks>
+    /// <param name="cancel">Ends the stream.</param>
+    /// <exception cref="HhsException">The object has stopped or is moving to another node. Subscribe again.</exception>
     public async IAsyncEnumerable<ObjectProtocol.Status> AccessChangesAsync(
         [EnumeratorCancellation] CancellationToken cancel = default)
     {
@@ -464,36 +498,49 @@ public sealed partial class ObjectHandle
     internal Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel) =>
         Membership.RemoveAsync(key, cancel);
 
-    /// <summary>All people who are or were in the object.</summary>
+    /// <summary>Returns all current and former members, and the late guests.</summary>
     internal Task<MemberList> AllPeopleAsync(CancellationToken cancel) =>
         RootHandle.AskAsync<MemberList>(new MemberMessages.GetMembers(), null, cancel);
 
     // Invitations
 
-    /// <summary>An invitation for others, by which they find the object. Whoever joins a private one by it reads nothing until he is let in.</summary>
-    /// <remarks>A node that nobody can dial names its peers that have the object, such as a relay. The call waits until one has all of it.</remarks>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">Nobody could find the object: the node neither listens nor has a tracker, and no peer has the object.</exception>
+    /// <summary>
+    /// Creates an invitation by which other peers can find the object. It gives no access to a private object: you also have to add the guest.
+    /// </summary>
+    /// <remarks>
+    /// If this node cannot accept connections, the invitation names its peers that have the object, such as a relay.
+    /// The call then waits until one such peer has all entries.
+    /// </remarks>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">No guest could find the object: the node neither listens nor has a tracker, and no peer has the object.</exception>
     public Task<string> InviteAsync(CancellationToken cancel = default) => _host.InviteAsync(Root, null, cancel);
 
-    /// <summary>An invitation that lets others into a private object, whether this node runs or not: whoever joins by it reads, or writes, at once.</summary>
-    /// <remarks>Whoever sees it can use it first, and reads until it is used up or closed. <see cref="CloseLinkAsync"/> does that.</remarks>
-    /// <param name="right">What they may do: read or write.</param>
-    /// <param name="uses">How many people it is for, at most 1,000.</param>
-    /// <param name="expires">After what time one of your devices closes the link, as soon as it runs and is connected; null for never.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The object is open, who asks may not let others in, or nobody could find the object.</exception>
+    /// <summary>
+    /// Creates an invitation that gives access to a private object. A guest can read or write as soon as they join, even if this node is offline.
+    /// </summary>
+    /// <remarks>
+    /// Anyone who sees the invitation can use it first, and can read until it is used up or closed. <see cref="CloseLinkAsync"/> closes it.
+    /// </remarks>
+    /// <param name="right">The guests' right: read or write.</param>
+    /// <param name="uses">The number of people who can use the invitation, at most 1,000.</param>
+    /// <param name="expires">
+    /// The time after which one of your devices closes the invitation, as soon as that device runs and is connected; null for never.
+    /// </param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is not private, you may not add members, or no guest could find the object.</exception>
     public Task<string> InviteAsync(
         MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default) =>
         Membership.InviteAsync(new AccessInvitationTerms(right, uses, expires, null), cancel);
 
-    /// <summary>An invitation that lets in one person, who then has a name on all your devices.</summary>
-    /// <remarks>The first to use it gets the name, unless you have a name for that person or have given this one to somebody else.</remarks>
+    /// <summary>Creates an invitation that gives one person access to a private object. That person then has the given name on all your devices.</summary>
+    /// <remarks>
+    /// The first person to use the invitation gets the name, unless you have already named that person or given the name to another person.
+    /// </remarks>
     /// <param name="name">Your name for the guest: 1 to 47 characters.</param>
     /// <param name="right">The guest's right: read or write.</param>
-    /// <param name="expires">After what time one of your devices closes the link; null for never.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">That cannot be a name, the object is open, you may not let others in, or nobody could find the object.</exception>
+    /// <param name="expires">The time after which one of your devices closes the invitation; null for never.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The name is invalid, the object is not private, you may not add members, or no guest could find the object.</exception>
     public Task<string> InviteForAsync(
         string name, MemberRight right, TimeSpan? expires = null, CancellationToken cancel = default)
     {
@@ -501,21 +548,23 @@ public sealed partial class ObjectHandle
         return Membership.InviteAsync(new AccessInvitationTerms(right, 1, expires, name), cancel);
     }
 
-    /// <summary>The links by which somebody can still come into a private object.</summary>
-    /// <exception cref="HhsException">The object is open.</exception>
+    /// <summary>Returns the invitations that still give access to a private object: they are neither closed nor used up.</summary>
+    /// <exception cref="HhsException">The object is not private.</exception>
     public async Task<IReadOnlyList<ObjectLink>> LinksAsync(CancellationToken cancel = default) =>
         [.. (await AllLinksAsync(cancel).ConfigureAwait(false)).Links
             .Where(one => one.IsOpen && one.Used < one.Uses)
             .Select(one => new ObjectLink(KeyId.Parse(one.Link), (MemberRight)one.Right, one.Uses, one.Used, KeyId.Parse(one.By)))];
 
-    /// <summary>Lets nobody in by a link any more. Who is in stays; who came by it and was not heard of yet is not in.</summary>
-    /// <param name="link">Its key id, as <see cref="LinksAsync"/> answers it.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The key is no link's, or you may not close it.</exception>
+    /// <summary>
+    /// Closes an invitation. Members who joined by it stay, but a guest whose join has not reached this device yet does not become a member.
+    /// </summary>
+    /// <param name="link">The invitation's key id, from <see cref="LinksAsync"/>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">No invitation has this key id, or you may not close the invitation.</exception>
     public Task<ContentHash> CloseLinkAsync(KeyId link, CancellationToken cancel = default) =>
         Membership.CloseLinkAsync(link, cancel);
 
-    /// <summary>All links that were ever opened.</summary>
+    /// <summary>Returns all invitations that were ever opened, including closed ones.</summary>
     internal Task<LinkList> AllLinksAsync(CancellationToken cancel) =>
         RootHandle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel);
 
@@ -529,11 +578,11 @@ public sealed partial class ObjectHandle
 
     // Checks
 
-    /// <summary>Checks that an object is of the type that a handle takes it for: an id says nothing of it.</summary>
-    /// <exception cref="HhsException">It is of another type.</exception>
+    /// <summary>Checks that an object has the type that a handle expects, because an id does not reveal the type.</summary>
+    /// <exception cref="HhsException">The object has a different type.</exception>
     internal static void RequireType(ContentHash id, string typeId, string expected)
     {
-        // What a private one is shows when this device is let in.
+        // The real type of a private object is visible only after this device has become a member.
         if (typeId == SealedType.Id) return;
         if (expected.Length == 0) return;
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
@@ -541,7 +590,7 @@ public sealed partial class ObjectHandle
             throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} is a {Reject.Excerpt(typeId)}, not {type.Title}"));
     }
 
-    /// <summary>Refuses an open object to who takes it for a private one.</summary>
+    /// <summary>Throws if the caller asked for a private object and the object is not private. A successful check is cached.</summary>
     internal async Task CheckPrivateAsync(CancellationToken cancel)
     {
         if (_isPrivate != false) return;
@@ -550,7 +599,7 @@ public sealed partial class ObjectHandle
         _isPrivate = true;
     }
 
-    // Otherwise a part would say that it lacks a version, and a stranger to a private object would hear that nothing differs.
+    // Without this check, a partial copy would report an unknown version, and a non-member of a private object would get an empty difference.
     private async Task RequireHistoryAsync(CancellationToken cancel)
     {
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
@@ -578,7 +627,7 @@ public sealed partial class ObjectHandle
     private async Task<ObjectProtocol.Applied> WriteAsync(object message, CancellationToken cancel)
     {
         var applied = await StepRecorder.SendWriteAsync(this, message, cancel).ConfigureAwait(false);
-        // A write that comes to nothing answers no entry, or the create entry if it is about members.
+        // A write without effect returns no entry, or returns the create entry if the write concerned members.
         bool wroteEntry = applied.Entry != default && applied.Entry != Root;
         if (wroteEntry) _seen?.Add(applied.Entry);
         return applied;
@@ -590,7 +639,7 @@ public sealed partial class ObjectHandle
     private IObjectDelta Whole(IObjectDelta delta) =>
         Path.Reverse().Aggregate(delta, (inner, child) => new ObjectMessages.ChangesNested(child, inner));
 
-    // The nonce is the entry's, which is in the root's log.
+    // Wraps a command in the path from the root. A chosen nonce stays outermost, because it belongs to the entry in the root's log.
     private IObjectCommand Whole(IObjectCommand command)
     {
         var marked = command as ObjectMessages.Marked;
@@ -616,7 +665,7 @@ public sealed partial class ObjectHandle
     private static async Task<ContentHash> EntryAsync(Task<MembershipResult> deciding) =>
         (await deciding.ConfigureAwait(false)).Entry;
 
-    // Shared with the handles of what is nested: that is in the same log.
+    // The version of a handle from At, which advances with each write. Handles of nested objects share it, because they write to the same log.
     private sealed class Seen(Position shown)
     {
         private ContentHash? _own;
@@ -628,7 +677,7 @@ public sealed partial class ObjectHandle
             { } own => [.. shown, own],
         };
 
-        // An entry stands on what its author has seen, if so much fits into it, and always on the one before.
+        // Only the latest own entry is needed. An entry always follows the previous own entry, and also follows the shown heads if they fit its header.
         public void Add(ContentHash entry) => _own = entry;
     }
 

@@ -4,13 +4,13 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Splitting of texts and lists into parts that each fit into one operation.</summary>
+/// <summary>Splits texts and lists into parts that each fit into one operation.</summary>
 internal static class PayloadSplitter
 {
-    /// <summary>Parts of a text; none ends within a character.</summary>
+    /// <summary>Splits a text, never in the middle of a character.</summary>
     public static IEnumerable<string> Of(string text) => TextPayloads.PartsOf(text);
 
-    /// <summary>Parts of a list, of so many items at most, and together of no more bytes than a payload has room for.</summary>
+    /// <summary>Splits a list into parts that have at most <paramref name="itemsMax"/> items and fit into one payload.</summary>
     public static IEnumerable<Literal[]> Of(IReadOnlyList<Literal> items, int itemsMax)
     {
         var part = new List<Literal>();
@@ -30,5 +30,5 @@ internal static class PayloadSplitter
         yield return [.. part];
     }
 
-    internal const int BytesMax = Limits.PayloadBytesMax - (32 << 10);   // the rest is for the names around it, and a signature
+    internal const int BytesMax = Limits.PayloadBytesMax - (32 << 10);   // The remaining 32 KiB are reserved for field names and a signature.
 }

@@ -6,47 +6,48 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>A replicated record: fields that hold values or nested objects.</summary>
+/// <summary>A handle to a replicated record: named fields that hold values or nested objects.</summary>
 public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<RecordDelta>(handle)
 {
-    /// <summary>The record as somebody saw it, who reads and writes there: see <see cref="ObjectHandle.At"/>.</summary>
+    /// <summary>Returns a handle that reads and writes the record at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public RecordHandle At(Position version) => new(Object.At(version));
 
     /// <summary>Writes a field.</summary>
     public Task<ContentHash> SetAsync(string field, Literal value, CancellationToken cancel = default) => SetAsync([(field, value)], cancel);
 
-    /// <summary>Writes 1 to 64 fields, all by one operation.</summary>
+    /// <summary>Writes 1 to 64 fields in one operation.</summary>
     public Task<ContentHash> SetAsync(params IReadOnlyList<(string Field, Literal Value)> fields) => SetAsync(fields, CancellationToken.None);
 
-    /// <summary>The same, with a token that ends the wait.</summary>
+    /// <summary>Writes 1 to 64 fields in one operation. The token cancels the wait, but the write may still happen.</summary>
     public Task<ContentHash> SetAsync(IReadOnlyList<(string Field, Literal Value)> fields, CancellationToken cancel) =>
         Object.ApplyAsync(new RecordMessages.Set(Array.ConvertAll(Given.Items(fields), one => Checked(one.Field, one.Value))), cancel);
 
-    /// <summary>Removes 1 to 64 fields, all by one operation.</summary>
+    /// <summary>Removes 1 to 64 fields in one operation.</summary>
     public Task<ContentHash> RemoveAsync(params IReadOnlyList<string> fields) => RemoveAsync(fields, CancellationToken.None);
 
-    /// <summary>The same, with a token that ends the wait.</summary>
+    /// <summary>Removes 1 to 64 fields in one operation. The token cancels the wait, but the write may still happen.</summary>
     public Task<ContentHash> RemoveAsync(IReadOnlyList<string> fields, CancellationToken cancel) =>
         Object.ApplyAsync(new RecordMessages.Remove(Given.Items(fields)), cancel);
 
-    /// <summary>The value of a field; null if it has none, or holds a nested object.</summary>
+    /// <summary>Returns the value of a field; null if the field has no value or holds a nested object.</summary>
     public async Task<Literal?> ValueAsync(string field, [Optional] Position? at, CancellationToken cancel) =>
         await FieldAsync(field, at, cancel).ConfigureAwait(false) is { } found ? found.Value : null;
 
-    /// <summary>All fields that hold something, in ordinal order, with what concurrent writes say.</summary>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Returns all non-empty fields in ordinal order, each with the values of its concurrent writes.</summary>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<IReadOnlyList<RecordField>> FieldsAsync([Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields(), at, cancel);
 
-    /// <summary>Makes a nested object of any type from its create payload, which the field holds from then on.</summary>
+    /// <summary>Creates a nested object of any type from its create payload, stores it in the field, and returns its handle.</summary>
     public async Task<ObjectHandle> AddNestedAsync(string field, Literal.Map create, CancellationToken cancel = default)
     {
         var child = await Object.ApplyAsync(new RecordMessages.Add(Given.NotNull(field), Given.NotNull(create)), cancel).ConfigureAwait(false);
-        return await Object.NestedAsync(child, CancellationToken.None).ConfigureAwait(false);   // it is written, so the call is not cancelled any more
+        // The write has succeeded, so cancellation is ignored from this point on.
+        return await Object.NestedAsync(child, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>The nested object that a field holds; null if it holds none.</summary>
+    /// <summary>Returns a handle to the nested object in a field; null if the field holds no object.</summary>
     public async Task<ObjectHandle?> NestedAsync(string field, CancellationToken cancel = default)
     {
         var found = await FieldAsync(field, null, cancel).ConfigureAwait(false);

@@ -6,24 +6,26 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>A replicated list.</summary>
+/// <summary>A handle to a replicated list.</summary>
 public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<SequenceDelta>(handle)
 {
-    /// <summary>The list as somebody saw it, who reads and writes there: see <see cref="ObjectHandle.At"/>.</summary>
+    /// <summary>Returns a handle that reads and writes the list at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public SequenceHandle At(Position version) => new(Object.At(version));
 
-    /// <summary>Inserts any number of items before an index; the count for the end.</summary>
+    /// <summary>
+    /// Inserts any number of items before an index, and returns the hash of the last entry written. To append, pass the item count as the index.
+    /// </summary>
     /// <remarks>
-    /// An operation holds 1,024 items. More items make several, each right behind the one before, and the last one's entry is answered.
-    /// If one fails, those before it are stored.
+    /// One operation holds up to 1,024 items. Larger inputs are split into operations whose items stay adjacent.
+    /// If an operation fails, the earlier operations stay stored.
     /// </remarks>
     public Task<ContentHash> InsertAsync(int index, params IReadOnlyList<Literal> items) => InsertAsync(index, items, CancellationToken.None);
 
-    /// <summary>The same, with a token that ends the wait.</summary>
+    /// <inheritdoc cref="InsertAsync(int, IReadOnlyList{Literal})"/>
     public Task<ContentHash> InsertAsync(int index, IReadOnlyList<Literal> items, CancellationToken cancel) =>
         InsertAsync(index, items, (_, operation) => Object.ApplyAsync(operation, cancel));
 
-    /// <summary>The same for who wants to know of each part.</summary>
+    /// <summary>Inserts items, and writes each part through <paramref name="write"/>, so that the caller can track the parts.</summary>
     internal async Task<ContentHash> InsertAsync(int index, IReadOnlyList<Literal> items, Func<Literal[], IObjectCommand, Task<ContentHash>> write)
     {
         ContentHash entry = default;
@@ -39,32 +41,32 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
         return entry;
     }
 
-    /// <summary>Deletes items.</summary>
+    /// <summary>Deletes <paramref name="count"/> items, starting at an index.</summary>
     public async Task DeleteAsync(int index, int count, CancellationToken cancel = default)
     {
-        // The items are named first, so what others insert meanwhile shifts nothing.
+        // Resolve the indices to item ids first, so that concurrent inserts cannot shift the range.
         var parts = await Object.AskAsync<IReadOnlyList<Literal.Map>>(new SequenceMessages.PlanDelete(index, count), null, cancel).ConfigureAwait(false);
         foreach (var part in parts) await Object.ApplyAsync(new ObjectMessages.Operation(part), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Moves one item so that it is before what has an index now; the count for the end.</summary>
+    /// <summary>Moves one item in front of the item that is now at index <paramref name="before"/>. To move it to the end, pass the item count.</summary>
     public Task<ContentHash> MoveAsync(int from, int before, CancellationToken cancel = default) =>
         Object.ApplyAsync(new SequenceMessages.Move(from, before), cancel);
 
-    /// <summary>For changes that follow one another quickly: items that are inserted in one go become one entry.</summary>
-    /// <param name="pause">How long nothing is changed before it is written; null for 300 ms. What never pauses is written after ten times as long.</param>
+    /// <summary>Returns a buffer for rapid edits. Adjacent items that are inserted without a pause become one entry.</summary>
+    /// <param name="pause">The idle time after which edits are written; null for 300 ms. Continuous edits are written after ten times as long.</param>
     public SequenceTyping Typing(TimeSpan? pause = null) => new(this, pause);
 
-    /// <summary>The items in order.</summary>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Returns the items in order.</summary>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<IReadOnlyList<Literal>> ItemsAsync([Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<Literal>>(new SequenceMessages.GetItems(), at, cancel);
 
-    /// <summary>The author of each item, in the order of the items. An item that was moved keeps its author.</summary>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">Only a part of the object is here, or the version is not.</exception>
+    /// <summary>Returns the author of each item, in list order. Moving an item does not change its author.</summary>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is a partial copy, or the version is not known locally.</exception>
     public Task<IReadOnlyList<Authorship>> AuthorsAsync(Position? at = null, CancellationToken cancel = default) =>
         Object.AskOfHistoryAsync<IReadOnlyList<Authorship>>(now => new HistoryMessages.ListAuthors(now), at, cancel);
 }

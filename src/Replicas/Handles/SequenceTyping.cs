@@ -4,10 +4,11 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Changes that one person makes in one list. Items that are inserted in one go are written as one entry.</summary>
+/// <summary>Buffers one person's rapid edits to a list. Adjacent items that are inserted without a pause are written as one entry.</summary>
 /// <remarks>
-/// Items that are inserted and deleted again at once are not written at all.
-/// As <see cref="TextTyping"/>: calls need not be awaited, each is complete when it is stored, and indices are those of <see cref="ItemsAsync"/>.
+/// Items that are deleted while still in the buffer are never written.
+/// As with <see cref="TextTyping"/>, you need not await the calls, and each task completes when its edit is stored.
+/// Indices refer to the result of <see cref="ItemsAsync"/>.
 /// </remarks>
 public sealed class SequenceTyping : IAsyncDisposable
 {
@@ -17,7 +18,7 @@ public sealed class SequenceTyping : IAsyncDisposable
     internal SequenceTyping(SequenceHandle list, TimeSpan? pause) => (_list, _strokes) = (list, new(list, pause));
 
     /// <summary>Inserts items before an index.</summary>
-    /// <exception cref="HhsException">It is refused, with all that was inserted in one go with it.</exception>
+    /// <exception cref="HhsException">The insert is refused, together with the other inserts of its batch.</exception>
     public Task InsertAsync(int index, params IReadOnlyList<Literal> items)
     {
         var inserted = Given.Items(items);
@@ -25,28 +26,30 @@ public sealed class SequenceTyping : IAsyncDisposable
         return _strokes.InsertAsync(index, inserted);
     }
 
-    /// <summary>Deletes items.</summary>
-    /// <exception cref="HhsException">It is refused, with all that was deleted in one go with it.</exception>
+    /// <summary>Deletes <paramref name="count"/> items, starting at an index.</summary>
+    /// <exception cref="HhsException">The deletion is refused, together with the other deletions of its batch.</exception>
     public Task DeleteAsync(int index, int count) => _strokes.DeleteAsync(index, count);
 
-    /// <summary>Writes what waits, and answers the items in order. What was refused is not among them; whoever inserted it has been told.</summary>
+    /// <summary>
+    /// Writes the buffered edits, and returns the items in order. A refused edit is missing from the result, and only that edit's own task fails.
+    /// </summary>
     public async Task<IReadOnlyList<Literal>> ItemsAsync(CancellationToken cancel = default)
     {
         await SaveAsync().WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await _list.ItemsAsync(cancel: cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Writes what waits; done when it is stored.</summary>
+    /// <summary>Writes the buffered edits, and completes when they are stored.</summary>
     public Task SaveAsync() => _strokes.SaveAsync();
 
-    /// <summary>Writes what waits.</summary>
+    /// <summary>Writes the buffered edits.</summary>
     public ValueTask DisposeAsync() => new(SaveAsync());
 
     private sealed class Strokes(SequenceHandle list, TimeSpan? pause) : Typing<Literal>(list.Object, pause)
     {
         protected override int SizeMax => PayloadSplitter.BytesMax;
 
-        // An entry has room for so many bytes and so many items. So a small item counts as its share of the bytes.
+        // An entry limits both bytes and items. To enforce both with one number, each item counts as at least its share of the byte limit.
         protected override int SizeOf(IEnumerable<Literal> units) =>
             units.Sum(item => Math.Max(JsonText.Write(item).Length + 1, PayloadSplitter.BytesMax / SequencePayloads.ItemsMax));
 

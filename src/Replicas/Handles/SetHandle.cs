@@ -6,24 +6,26 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>A replicated set.</summary>
-/// <remarks>Errors: <see cref="HhsException"/> when an operation is refused, such as removing what is not there.</remarks>
+/// <summary>A handle to a replicated set.</summary>
+/// <remarks>Methods throw <see cref="HhsException"/> when an operation is refused, such as removing an element that is not in the set.</remarks>
 public sealed partial class SetHandle(ObjectHandle handle)
 {
-    /// <summary>The set as somebody saw it, who reads and writes there: see <see cref="ObjectHandle.At"/>.</summary>
+    /// <summary>Returns a handle that reads and writes the set at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public SetHandle At(Position version) => new(Object.At(version));
 
-    /// <summary>The object under the set: its id, status, log.</summary>
+    /// <summary>The untyped handle, for features that all types share, such as status, log and history.</summary>
     public ObjectHandle Object => handle;
 
-    /// <summary>The set's id: what peers open it by.</summary>
+    /// <summary>The set's id, by which peers open the set.</summary>
     public ContentHash Id => handle.Id;
 
-    /// <summary>Adds an element; done when it is durable. Answers the entry's hash, which for a nested object is its id.</summary>
+    /// <summary>
+    /// Adds an element, and returns the entry's hash once the entry is durable. If the element is a nested object, that hash is the object's id.
+    /// </summary>
     public Task<ContentHash> AddAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
         handle.ApplyAsync(new SetMessages.Add(Given.NotNull(element), barrier), cancel);
 
-    /// <summary>Removes an element; done when it is durable.</summary>
+    /// <summary>Removes an element, and returns the entry's hash once the entry is durable.</summary>
     public Task<ContentHash> RemoveAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
         handle.ApplyAsync(SetMessages.RemoveAny(Given.NotNull(element), barrier), cancel);
 
@@ -31,14 +33,14 @@ public sealed partial class SetHandle(ObjectHandle handle)
     public Task<ContentHash> RemoveByHashAsync(ContentHash element, [Optional] bool barrier, CancellationToken cancel) =>
         handle.ApplyAsync(new SetMessages.Remove(element, barrier), cancel);
 
-    /// <summary>Whether an element is in the set.</summary>
+    /// <summary>Returns whether the set contains the element.</summary>
     public async Task<bool> ContainsAsync(Literal element, CancellationToken cancel = default) =>
         (await handle.AskAsync<IReadOnlyList<bool>>(new SetMessages.ContainsAll([Given.NotNull(element)]), null, cancel).ConfigureAwait(false))[0];
 
-    /// <summary>All elements with their hashes.</summary>
+    /// <summary>Returns all elements with their hashes.</summary>
     public Task<SetContents> ContentsAsync(CancellationToken cancel = default) => handle.AskAsync<SetContents>(new SetMessages.Contents(), null, cancel);
 
-    /// <summary>Adds a nested set; answers its id.</summary>
+    /// <summary>Adds a nested set, and returns its id.</summary>
     public Task<ContentHash> AddNestedSetAsync(SetOptions options, CancellationToken cancel = default) =>
         AddAsync(SetPayloads.Create(Given.NotNull(options)), cancel: cancel);
 
@@ -50,18 +52,20 @@ public sealed partial class SetHandle(ObjectHandle handle)
     public Task<ContentHash> RemoveFromNestedAsync(ContentHash child, Literal element, CancellationToken cancel = default) =>
         handle.ApplyAsync(new SetMessages.Update(child, SetMessages.RemoveAny(Given.NotNull(element))), cancel);
 
-    /// <summary>All elements of a nested set.</summary>
+    /// <summary>Returns all elements of a nested set.</summary>
     public Task<SetContents> NestedContentsAsync(ContentHash child, CancellationToken cancel = default) =>
         handle.AskAsync<SetContents>(new SetMessages.AskNested(child, new SetMessages.Contents()), null, cancel);
 
-    /// <summary>Makes the state of the set's capability object, as known here, count for the set.</summary>
+    /// <summary>Applies the latest locally known state of the set's permissions object to the set.</summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);
 
-    /// <summary>Waits until something of the set is here: at once for all but a followed one.</summary>
-    /// <param name="cancel">Ends the wait; the set stays followed.</param>
-    /// <exception cref="HhsException">The object is no set.</exception>
+    /// <summary>Waits until the set's first entry has arrived. It completes at once if the set was stored locally when you opened it.</summary>
+    /// <param name="cancel">Cancels the wait. The node still fetches the set.</param>
+    /// <exception cref="HhsException">The object is not a set.</exception>
     public Task WhenHereAsync(CancellationToken cancel = default) => handle.WhenHereAsync(cancel);
 
-    /// <summary>What came and went, from now on until cancelled; of a followed set all that is here comes first.</summary>
+    /// <summary>
+    /// Streams added and removed elements until cancelled. If the set was opened before its data arrived, the stream begins with all local elements.
+    /// </summary>
     public IAsyncEnumerable<SetChange> ChangesAsync(CancellationToken cancel = default) => handle.ChangesAsync<SetChange>(new SetMessages.Changes(), cancel);
 }

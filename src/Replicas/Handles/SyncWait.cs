@@ -3,24 +3,25 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>The wait for an object's sync, in nodes, pages and commands. It long-polls the object, and keeps time by the host's clock.</summary>
+/// <summary>Waits until an object reaches a sync goal. It long-polls the object and uses the host's clock. Nodes, pages and commands all use it.</summary>
 internal sealed class SyncWait(SyncGoal goal)
 {
-    /// <summary>Key ids of the peers that count; null for all.</summary>
+    /// <summary>The key ids of the peers to consider; null for all peers.</summary>
     public ContentHash[]? Keys { get; init; }
 
+    /// <summary>The time after which the wait returns false if the goal is still not met.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>A shorter patience, which holds while no peer takes part in the object.</summary>
+    /// <summary>A shorter timeout that applies while no peer syncs the object.</summary>
     public TimeSpan PatienceAlone { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>Time after which the goal must be met again: a peer that has only just connected may be about to say more.</summary>
+    /// <summary>The delay after which the goal must still be met, because a peer that has just connected may be about to announce more entries.</summary>
     public TimeSpan Settle { get; init; } = goal == SyncGoal.PeerHasOurs ? TimeSpan.Zero : Pause;
 
-    /// <summary>Is told the progress several times a second. True ends the wait.</summary>
+    /// <summary>A callback that receives the progress several times a second. It returns true to end the wait.</summary>
     public Func<SyncProgress, Task<bool>>? EndsAsync { get; init; }
 
-    /// <summary>Waits, and answers whether the goal was met in the end.</summary>
+    /// <summary>Waits, and returns whether the goal was met when the wait ended.</summary>
     public async Task<bool> ForAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
         var (question, time) = (new ObjectProtocol.AwaitProgress(goal, Keys), handle.Host.Time);
@@ -38,7 +39,8 @@ internal sealed class SyncWait(SyncGoal goal)
         }
     }
 
-    // The answer is lost when the object stops or moves. A node of an earlier release refuses the question, and so does a node's partial copy.
+    // Long-polls, and falls back to a plain poll. The response is lost if the object stops or moves. Nodes of earlier releases and a node's
+    // partial copies refuse the long poll.
     private async Task<SyncProgress> NextAsync(ObjectHandle handle, ObjectProtocol.AwaitProgress question, CancellationToken cancel)
     {
         using var lost = new CancellationTokenSource(LostAfter, handle.Host.Time);
@@ -47,7 +49,8 @@ internal sealed class SyncWait(SyncGoal goal)
         {
             return await handle.Host.AskAsync<SyncProgress>(handle.Root, question, either.Token).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HhsException or OperationCanceledException)   // a failure that lasts is thrown by the plain question
+        // If the failure is permanent, the plain poll throws it again.
+        catch (Exception failure) when (failure is HhsException or OperationCanceledException)
         {
             return await LookAfterAsync(handle, Pause, cancel).ConfigureAwait(false);
         }

@@ -3,8 +3,10 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>The answer to an editor that has sent what was typed.</summary>
-/// <param name="Written">The version whose text is what the editor showed, with what was typed.</param>
-/// <param name="Version">All that is known here.</param>
-/// <param name="Splices">They lead from the text at <paramref name="Written"/> to that at <paramref name="Version"/>; apply the last one first.</param>
+/// <summary>The result of <c>TextHandle.EditAsync</c>: the changes that bring an editor up to date.</summary>
+/// <param name="Written">The version whose text equals the editor's text, including the typed splices.</param>
+/// <param name="Version">The latest local version.</param>
+/// <param name="Splices">
+/// The splices that turn the text at <paramref name="Written"/> into the text at <paramref name="Version"/>. Apply them from last to first.
+/// </param>
 public sealed record TextEdit(Position Written, Position Version, IReadOnlyList<TextSplice> Splices);

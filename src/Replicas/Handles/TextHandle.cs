@@ -7,21 +7,23 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>A replicated text. Indices count UTF-16 units, as those of a string do.</summary>
+/// <summary>A handle to a replicated text. Indices count UTF-16 code units, as in a .NET string.</summary>
 public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDelta>(handle)
 {
-    /// <summary>The text as somebody saw it, who reads and writes there: see <see cref="ObjectHandle.At"/>.</summary>
+    /// <summary>Returns a handle that reads and writes the text at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public TextHandle At(Position version) => new(Object.At(version));
 
-    /// <summary>Inserts text of any length before an index; the length for the end.</summary>
+    /// <summary>
+    /// Inserts text of any length before an index, and returns the hash of the last entry written. To append, pass the text's length as the index.
+    /// </summary>
     /// <remarks>
-    /// An operation holds 65,536 units. A longer text makes several, each right behind the one before, and the last one's entry is answered.
-    /// If one fails, those before it are stored.
+    /// One operation holds up to 65,536 code units. Longer text is split into operations whose parts stay adjacent.
+    /// If an operation fails, the earlier operations stay stored.
     /// </remarks>
     public Task<ContentHash> InsertAsync(int index, string text, CancellationToken cancel = default) =>
         InsertAsync(index, text, (_, operation) => Object.ApplyAsync(operation, cancel));
 
-    /// <summary>The same for who wants to know of each part.</summary>
+    /// <summary>Inserts text, and writes each part through <paramref name="write"/>, so that the caller can track the parts.</summary>
     internal async Task<ContentHash> InsertAsync(int index, string text, Func<string, IObjectCommand, Task<ContentHash>> write)
     {
         ContentHash entry = default;
@@ -37,54 +39,54 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
         return entry;
     }
 
-    /// <summary>Deletes a part.</summary>
+    /// <summary>Deletes <paramref name="count"/> code units, starting at an index.</summary>
     public async Task DeleteAsync(int index, int count, CancellationToken cancel = default)
     {
-        // The units are named first, so what others insert meanwhile shifts nothing.
+        // Resolve the indices to character ids first, so that concurrent inserts cannot shift the range.
         foreach (var part in await Object.AskAsync<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(index, count), null, cancel).ConfigureAwait(false))
             await Object.ApplyAsync(new ObjectMessages.Operation(part), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>For keystrokes: what is typed in one go becomes one entry.</summary>
-    /// <param name="pause">How long nobody types before it is written; null for 300 ms. Somebody who never pauses is written after ten times as long.</param>
+    /// <summary>Returns a buffer for keystrokes. Text that is typed without a pause becomes one entry.</summary>
+    /// <param name="pause">The idle time after which keystrokes are written; null for 300 ms. Continuous typing is written after ten times as long.</param>
     public TextTyping Typing(TimeSpan? pause = null) => new(this, pause);
 
-    /// <summary>The whole text.</summary>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Returns the whole text.</summary>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<string> TextAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<string>(new TextMessages.GetText(), at, cancel);
 
-    /// <summary>A cursor that stays where it is in the text when others edit it.</summary>
-    /// <param name="index">Where it is now.</param>
-    /// <param name="stickToNext">Whether what is typed at it comes before it.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Returns a cursor that stays at its place in the text while other people edit.</summary>
+    /// <param name="index">The cursor's current index.</param>
+    /// <param name="stickToNext">True to attach the cursor to the next character, so that text inserted at the cursor appears before the cursor.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<SequenceCursor> CursorAsync(int index, [Optional] bool stickToNext, CancellationToken cancel) =>
         Object.AskAsync<SequenceCursor>(new TextMessages.CursorAt(index, stickToNext), null, cancel);
 
-    /// <summary>Where a cursor is now.</summary>
+    /// <summary>Returns the current index of a cursor.</summary>
     public Task<int> IndexOfAsync(SequenceCursor cursor, CancellationToken cancel = default) =>
         Object.AskAsync<int>(new TextMessages.IndexOf(cursor), null, cancel);
 
-    /// <summary>Where a cursor is now; null while its character has yet to arrive.</summary>
+    /// <summary>Returns the current index of a cursor, or null if the character that it is attached to has not arrived yet.</summary>
     public async Task<int?> FindAsync(SequenceCursor cursor, CancellationToken cancel = default) =>
         (await FindAllAsync([cursor], cancel).ConfigureAwait(false))[0];
 
-    /// <summary>The authors of the text, part by part from its beginning.</summary>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">Only a part of the object is here, or the version is not.</exception>
+    /// <summary>Returns the authors of the text as consecutive ranges, from the start of the text.</summary>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The object is a partial copy, or the version is not known locally.</exception>
     public Task<IReadOnlyList<TextAuthorship>> AuthorsAsync(Position? at = null, CancellationToken cancel = default) =>
         Object.AskOfHistoryAsync<IReadOnlyList<TextAuthorship>>(now => new HistoryMessages.TextAuthors(now), at, cancel);
 
-    /// <summary>Writes what somebody has typed into an editor, at the version that the editor shows, and answers what others have changed meanwhile.</summary>
-    /// <param name="shown">The version that the editor shows; <see cref="Position.Empty"/> at first, which answers the whole text.</param>
-    /// <param name="typed">Splices by ascending index in the text at that version; none to ask for changes only.</param>
+    /// <summary>Writes an editor's splices at the version that the editor shows, and returns the changes that other writers have made since.</summary>
+    /// <param name="shown">The version that the editor shows. Pass <see cref="Position.Empty"/> in the first call to get the whole text.</param>
+    /// <param name="typed">The splices, by ascending index in the text at that version. Pass an empty list to only fetch changes.</param>
     /// <param name="length">
-    /// The length of that text in the editor, as a check; null for no check. A version of a private text grows when a missing key arrives.
-    /// If the length differs, typed splices are refused. Without any, the answer replaces the whole text.
+    /// The length of that text in the editor, as a check; null to skip the check. The same version of a private text can grow when a missing key arrives.
+    /// If the length differs, typed splices are refused. If there are no typed splices, the result replaces the whole text instead.
     /// </param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The write is refused. If a splice does not fit the text, or a right is missing, nothing is written.</exception>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The write is refused. If a splice does not fit the text, or you lack a permission, nothing is written.</exception>
     public Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length = null, CancellationToken cancel = default)
     {
         var splices = Given.Items(typed);
@@ -92,11 +94,11 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
         return EditAsync(Given.NotNull(shown), splices, length, mark: null, cancel);
     }
 
-    /// <summary>The same with the random part of the entries' stamp: a second call with that mark writes nothing twice.</summary>
+    /// <summary>Writes an edit with the given mark as the random part of its stamps. A retry with the same mark writes no entry twice.</summary>
     internal Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length, string? mark, CancellationToken cancel) =>
         new EditorSync(Object).EditAsync(shown, typed, length, mark, cancel);
 
-    /// <summary>The same of many, in one version.</summary>
+    /// <summary>Returns the indices of several cursors at one version; null for a cursor whose character has not arrived yet.</summary>
     internal async Task<int?[]> FindAllAsync(SequenceCursor[] cursors, CancellationToken cancel)
     {
         var indices = await Object.AskAsync<IReadOnlyList<int>>(new EditMessages.Find(cursors), null, cancel).ConfigureAwait(false);

@@ -4,11 +4,12 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Keystrokes of one person in one text. Text that is typed in one go is written as one entry.</summary>
+/// <summary>Buffers one person's keystrokes in a text. Text that is typed without a pause is written as one entry.</summary>
 /// <remarks>
-/// Text that is typed and taken back at once is not written at all.
-/// Calls need not be awaited: they are done in order, and each is complete when its keystroke is stored. Indices are those of <see cref="TextAsync"/>.
-/// Only one stretch waits: a keystroke elsewhere writes what was typed before.
+/// Text that is deleted while still in the buffer is never written.
+/// You need not await the calls: they run in order, and each task completes when its keystroke is stored.
+/// Indices refer to the result of <see cref="TextAsync"/>.
+/// Only one contiguous range is buffered, so a keystroke elsewhere first writes the buffered text.
 /// </remarks>
 public sealed class TextTyping : IAsyncDisposable
 {
@@ -18,28 +19,30 @@ public sealed class TextTyping : IAsyncDisposable
     internal TextTyping(TextHandle text, TimeSpan? pause) => (_text, _strokes) = (text, new(text, pause));
 
     /// <summary>Inserts text before an index.</summary>
-    /// <exception cref="HhsException">It is refused, with all that was typed in one go with it.</exception>
+    /// <exception cref="HhsException">The insert is refused, together with the other keystrokes of its batch.</exception>
     public Task InsertAsync(int index, string text)
     {
         ArgumentException.ThrowIfNullOrEmpty(text);
         return _strokes.InsertAsync(index, text.ToCharArray());
     }
 
-    /// <summary>Deletes a part.</summary>
-    /// <exception cref="HhsException">It is refused, with all that was deleted in one go with it.</exception>
+    /// <summary>Deletes <paramref name="count"/> code units, starting at an index.</summary>
+    /// <exception cref="HhsException">The deletion is refused, together with the other deletions of its batch.</exception>
     public Task DeleteAsync(int index, int count) => _strokes.DeleteAsync(index, count);
 
-    /// <summary>Writes what waits, and answers the whole text. What was refused is not in it; whoever typed it has been told.</summary>
+    /// <summary>
+    /// Writes the buffered keystrokes, and returns the whole text. A refused keystroke is missing from the result, and only its own task fails.
+    /// </summary>
     public async Task<string> TextAsync(CancellationToken cancel = default)
     {
         await SaveAsync().WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await _text.TextAsync(cancel: cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Writes what waits; done when it is stored.</summary>
+    /// <summary>Writes the buffered keystrokes, and completes when they are stored.</summary>
     public Task SaveAsync() => _strokes.SaveAsync();
 
-    /// <summary>Writes what waits.</summary>
+    /// <summary>Writes the buffered keystrokes.</summary>
     public ValueTask DisposeAsync() => new(SaveAsync());
 
     private sealed class Strokes(TextHandle text, TimeSpan? pause) : Typing<char>(text.Object, pause)

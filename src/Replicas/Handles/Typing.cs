@@ -5,8 +5,10 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Base of <see cref="TextTyping"/> and <see cref="SequenceTyping"/>: strokes come in turn, and those of one stretch are written together.</summary>
-/// <typeparam name="TUnit">What is inserted: characters or items.</typeparam>
+/// <summary>
+/// The edit buffer behind <see cref="TextTyping"/> and <see cref="SequenceTyping"/>. It queues edits, and writes adjacent edits as one batch.
+/// </summary>
+/// <typeparam name="TUnit">The inserted unit: a character or a list item.</typeparam>
 internal abstract class Typing<TUnit>
 {
     private readonly ObjectHandle _target;
@@ -58,12 +60,12 @@ internal abstract class Typing<TUnit>
         return open?.Written.Task ?? Task.CompletedTask;
     }));
 
-    /// <summary>Most of one entry, in the measure of <see cref="SizeOf"/>.</summary>
+    /// <summary>The maximum size of one entry, in the units of <see cref="SizeOf"/>.</summary>
     protected abstract int SizeMax { get; }
 
     protected abstract int SizeOf(IEnumerable<TUnit> units);
 
-    /// <summary>Whether something can stand there: not within a character.</summary>
+    /// <summary>Returns whether the units may be split at this index. A text must not be split inside a surrogate pair.</summary>
     protected virtual bool CanPart(List<TUnit> units, int at) => true;
 
     protected abstract Literal.Map With(Literal.Map plan, List<TUnit> units);
@@ -72,7 +74,7 @@ internal abstract class Typing<TUnit>
 
     protected abstract IObjectQuery PlanDelete(int index, int count);
 
-    /// <summary>Writes what one entry has no room for.</summary>
+    /// <summary>Writes an insert that is too large for one entry, bypassing the buffer.</summary>
     protected abstract Task InsertAtOnceAsync(int index, IReadOnlyList<TUnit> units);
 
     private Task Stroke(Stretch stretch)
@@ -81,7 +83,7 @@ internal abstract class Typing<TUnit>
         return stretch.Written.Task;
     }
 
-    // Somebody who never pauses is written now and then.
+    // Limits the age of a batch, so that continuous typing is also written from time to time.
     private bool IsOverdue(Stretch stretch) => Stopwatch.GetElapsedTime(stretch.Began) > _pause * PausesMax;
 
     private async Task WatchAsync(Stretch stretch)
@@ -91,7 +93,7 @@ internal abstract class Typing<TUnit>
         do
         {
             strokes = stretch.Strokes;
-            // Never goes on at once: this is called within a turn, and the next has to come after it.
+            // Always yield: the caller runs inside the queue, and the flush below must be queued after the caller's work item.
             await written.WaitAsync(_pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
             if (written.IsCompleted) return;
         }
@@ -115,7 +117,7 @@ internal abstract class Typing<TUnit>
         }
         catch (Exception e)
         {
-            open.Written.SetException(e);   // to those whose keystrokes they were
+            open.Written.SetException(e);   // Only the callers whose edits are in this batch get the error.
             _ = open.Written.Task.Exception;
         }
     }
@@ -140,7 +142,7 @@ internal abstract class Typing<TUnit>
 
     private const int PausesMax = 10;
 
-    /// <summary>What was done in one go and is not written.</summary>
+    /// <summary>A batch of adjacent edits that has not been written yet.</summary>
     private abstract class Stretch
     {
         public TaskCompletionSource Written { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -152,7 +154,7 @@ internal abstract class Typing<TUnit>
         public abstract IReadOnlyList<Literal.Map> Operations();
     }
 
-    // Its place is named by what stood there when it began, so what others insert meanwhile shifts nothing.
+    // A batch of inserts. Its position is anchored to element ids when the batch starts, so concurrent inserts cannot shift it.
     private sealed class Typed(Typing<TUnit> typing, int index, IReadOnlyList<TUnit> first, Literal.Map plan) : Stretch
     {
         private readonly List<TUnit> _units = [.. first];
@@ -179,13 +181,13 @@ internal abstract class Typing<TUnit>
         public override IReadOnlyList<Literal.Map> Operations() => _units.Count == 0 ? [] : [typing.With(plan, _units)];
     }
 
-    // Backspaces and deletes at one cursor. What is deleted is still stored.
+    // A batch of backspaces and deletes at one cursor. The stored text still contains the deleted units until the batch is written.
     private sealed class Deleted(int start) : Stretch
     {
         private readonly List<Literal.Map> _plans = [];
         private int _cursor = start, _count;
 
-        /// <summary>Where that part is in what is stored; null if it is not at the cursor.</summary>
+        /// <summary>Translates the index of a range to its index in the stored text. Returns null if the range does not touch the cursor.</summary>
         public int? Place(int index, int count)
         {
             if (index == _cursor) return index + _count;

@@ -2,33 +2,33 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Undo and redo for one person at work, whose name the writes have. Make one for each window, or each session of a web app.</summary>
+/// <summary>Undo and redo for one user, whose name appears in the history of the writes. Create one writer for each window or web session.</summary>
 /// <remarks>
-/// Any thread may call it. Steps, undos and redos take turns in the order of their calls.
-/// It keeps the latest 100 steps in memory, with 100,000 entries together. An undo leaves what others have written since. Source: docs/undo.md.
+/// The class is thread-safe. Steps, undos and redos run one at a time, in the order of the calls.
+/// It remembers the latest 100 steps, with at most 100,000 entries in total. An undo preserves the later writes of other people. Source: docs/undo.md.
 /// </remarks>
-/// <param name="name">For the history of what it writes, at most 47 characters; null for the node's name. It proves nothing.</param>
+/// <param name="name">The author name in the history, at most 47 characters; null for the node's name. The name is not authenticated.</param>
 public sealed class Writer(string? name = null)
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly Steps _done = new(), _undone = new();
 
-    /// <summary>The name that it was given.</summary>
+    /// <summary>The name that was passed to the constructor; null means the node's name.</summary>
     public string? Name => name;
 
-    /// <summary>Whether there is a step to undo. It can still come to nothing, where others have overwritten it.</summary>
+    /// <summary>Whether there is a step to undo. The undo can still have no effect if other people have overwritten the step.</summary>
     public bool CanUndo => _done.HasAny;
 
-    /// <summary>Whether an undone step can be brought back. A new step ends that.</summary>
+    /// <summary>Whether there is an undone step to redo. A new step clears the redo stack.</summary>
     public bool CanRedo => _undone.HasAny;
 
-    /// <summary>Runs work as one step: all that it writes, in any objects, is undone together.</summary>
+    /// <summary>Runs a function as one undo step: all its writes, in any objects, are undone together.</summary>
     /// <remarks>
-    /// It is no transaction. If the work throws, the writes so far stay, and are the step. A step within a step of this writer is a part of it.
-    /// Writes that have no undo, as in logs, spaces and about members, are no part of any.
+    /// A step is not a transaction. If the function throws, its writes so far remain and form the step. A nested step of this writer joins the outer step.
+    /// Writes that do not support undo, such as those to logs, spaces and members, belong to no step.
     /// </remarks>
-    /// <param name="work">Has to await its writes. It begins in the caller's synchronization context.</param>
-    /// <param name="cancel">Ends the wait for its turn.</param>
+    /// <param name="work">The function, which must await its writes. It starts in the caller's synchronization context.</param>
+    /// <param name="cancel">Cancels the wait for earlier calls to finish.</param>
     public Task DoAsync(Func<Task> work, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(work);
@@ -40,13 +40,13 @@ public sealed class Writer(string? name = null)
     }
 
     /// <inheritdoc cref="DoAsync(Func{Task}, CancellationToken)"/>
-    /// <returns>The answer of the work.</returns>
+    /// <returns>The result of the function.</returns>
     public async Task<T> DoAsync<T>(Func<Task<T>> work, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(work);
         cancel.ThrowIfCancellationRequested();
         if (OpenStep.Enter(this) is { } outer) return await outer.JoinAsync(work).ConfigureAwait(false);
-        await _turn.WaitAsync(cancel).ConfigureAwait(true);   // the work may touch a window
+        await _turn.WaitAsync(cancel).ConfigureAwait(true);   // Resume in the caller's context, because the work may access the UI.
         var step = new OpenStep(this);
         try
         {
@@ -61,14 +61,16 @@ public sealed class Writer(string? name = null)
         }
     }
 
-    /// <summary>Takes back the latest step. One that comes to nothing is passed over.</summary>
-    /// <param name="cancel">Ends the wait for its turn. An undo that has begun is finished.</param>
-    /// <returns>Whether something has changed.</returns>
-    /// <exception cref="HhsException">An object refuses it. Its part of the step is forgotten then, except after a failure of the store.</exception>
-    /// <exception cref="InvalidOperationException">It is called within a step of this writer.</exception>
+    /// <summary>Undoes the latest step. If undoing a step has no effect, the step before it is undone.</summary>
+    /// <param name="cancel">Cancels the wait for earlier calls to finish. An undo that has begun runs to its end.</param>
+    /// <returns>True if anything changed.</returns>
+    /// <exception cref="HhsException">
+    /// An object refused the undo. That object's part of the step is dropped, unless the cause was a storage failure.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">The method was called inside a step of this writer.</exception>
     public Task<bool> UndoAsync(CancellationToken cancel = default) => TakeBackAsync(_done, _undone, cancel);
 
-    /// <summary>Takes back the latest undo.</summary>
+    /// <summary>Redoes the most recently undone step.</summary>
     /// <inheritdoc cref="UndoAsync"/>
     public Task<bool> RedoAsync(CancellationToken cancel = default) => TakeBackAsync(_undone, _done, cancel);
 
@@ -96,7 +98,7 @@ public sealed class Writer(string? name = null)
         }
     }
 
-    // What a failure leaves of the step goes back to where it came from.
+    // After a failure, the parts of the step that were not undone are pushed back onto their stack.
     private static async Task UndoStepAsync(List<StepPart> step, Steps from)
     {
         try
@@ -110,7 +112,8 @@ public sealed class Writer(string? name = null)
                 }
                 catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
                 {
-                    step.Add(part);   // it can be tried again. Another refusal would stand in the way of all earlier steps for ever
+                    // A storage failure can be retried. Other refusals drop the part, because it would block all earlier steps forever.
+                    step.Add(part);
                     throw;
                 }
             }
@@ -121,10 +124,10 @@ public sealed class Writer(string? name = null)
         }
     }
 
-    /// <summary>Stack of steps that forgets its oldest.</summary>
+    /// <summary>A bounded stack of undo steps that drops its oldest steps.</summary>
     private sealed class Steps
     {
-        private readonly Lock _lock = new();   // for HasAny, which needs no turn
+        private readonly Lock _lock = new();   // Needed because HasAny is read without the writer's semaphore.
         private readonly List<List<StepPart>> _steps = [];
 
         public bool HasAny

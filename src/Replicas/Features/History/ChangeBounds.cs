@@ -1,14 +1,14 @@
 namespace Hhs.Actors.Objects;
 
-/// <summary>Groups writes into changes, as a person would: at pauses, and around each large removal and each undo.</summary>
-/// <remarks>After an hour a change ends at the next pause of a second, and after two hours in any case. Source: docs/history.md.</remarks>
-/// <param name="writes">In order of time.</param>
+/// <summary>Groups writes into the changes of the history. It splits at pauses, and around each large removal and each undo.</summary>
+/// <remarks>After an hour, a change ends at the next pause of one second. After two hours, it ends in any case. Source: docs/history.md.</remarks>
+/// <param name="writes">The writes, ordered by time.</param>
 internal sealed class ChangeBounds(EntryStamps.Write[] writes)
 {
     private readonly List<Range> _changes = [];
-    private readonly Dictionary<ChangeAuthor, long> _latest = [];   // each writer's last time, by that writer's own clock
+    private readonly Dictionary<ChangeAuthor, long> _latest = [];   // The time of each writer's latest write, by that writer's own clock.
 
-    /// <summary>The changes, the earliest first. Ask once.</summary>
+    /// <summary>Returns the index range of each change, oldest first. Call it only once.</summary>
     public List<Range> All()
     {
         int start = 0;
@@ -26,7 +26,8 @@ internal sealed class ChangeBounds(EntryStamps.Write[] writes)
         return _changes;
     }
 
-    // One undo, one writer's removals in a row, or one other write. A script goes on removing while others write.
+    // Measures the group of writes at an index: one undo, one writer's consecutive removals, or a single other write.
+    // A script's removals stay one group even if other people write between them.
     private (int End, long Removed) StepAt(int start)
     {
         var first = writes[start];
@@ -42,10 +43,11 @@ internal sealed class ChangeBounds(EntryStamps.Write[] writes)
         return (end, removed);
     }
 
-    // Writes without a time are in a change if a write of that change follows them. Others may be of any later day: each writer's are a change.
+    // Splits a range of writes at pauses. A write without a time joins a change if a timed write of that change follows it.
+    // Other untimed writes could be from any later day, so each writer's consecutive untimed writes form a change of their own.
     private void AddByPauses(int start, int end)
     {
-        int untimed = start;   // the writes behind the open change
+        int untimed = start;   // The index of the first write after the open change.
         long lasted = 0;
         for (int i = start; i < end; i++)
         {
@@ -71,10 +73,10 @@ internal sealed class ChangeBounds(EntryStamps.Write[] writes)
         }
     }
 
-    /// <summary>Milliseconds without a write that end a change.</summary>
+    /// <summary>The idle time that ends a change, in milliseconds.</summary>
     public const long Pause = 5 * 60_000;
 
     private const long Longest = 60 * 60_000, RemovalPause = 30_000, ScriptPause = 1_000;
     private const int Large = 3 * EntryStamps.ItemWeight;
-    private const int OthersBetweenMax = 100;   // else many writers in one second would cost n²
+    private const int OthersBetweenMax = 100;   // Without this limit, many writers within one second would cost O(n²).
 }

@@ -5,11 +5,11 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Tells the writes that count from those that were rejected or rolled back.</summary>
+/// <summary>Distinguishes the writes that take effect from the writes that were rejected or rolled back.</summary>
 internal static class CountedEntries
 {
-    /// <summary>Whether an entry of an object counts; null if all entries do.</summary>
-    /// <remarks>It judges from the latest version, because an earlier page of the history can lack the entry that has taken a right away.</remarks>
+    /// <summary>Returns a predicate for whether an entry of the object takes effect, or null if all entries do.</summary>
+    /// <remarks>The predicate uses the latest version, because an earlier page of the history can lack the entry that revoked a permission.</remarks>
     public static Func<int, bool>? Of(ReplicatedObject obj)
     {
         var log = obj.Scope.Log;

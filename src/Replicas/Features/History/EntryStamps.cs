@@ -10,8 +10,11 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Writers and times of an object's entries, each read from its payload once.</summary>
-/// <remarks>An editor asks for authors after each change, and a private object's payloads are costly to read. It lives while the object is awake.</remarks>
+/// <summary>A cache of the writer and time of an object's entries, so that each payload is read only once.</summary>
+/// <remarks>
+/// An editor requests the authors after each change, and decrypting a private object's payloads is expensive.
+/// The cache lives as long as the object is loaded.
+/// </remarks>
 internal sealed class EntryStamps
 {
     private static readonly ConditionalWeakTable<ReplicatedObject, EntryStamps> Kept = [];
@@ -23,17 +26,17 @@ internal sealed class EntryStamps
 
     private EntryStamps(ReplicatedObject obj) => _object = obj;
 
-    /// <summary>An entry as the history sees it.</summary>
-    /// <param name="Claimed">Its time, also where that is yet to come; 0 where it is not told.</param>
-    /// <param name="By">Its writer.</param>
-    /// <param name="Removed">How much it removes: see <see cref="ItemWeight"/>.</param>
-    /// <param name="Undo">The mark of the revert or restore that it is a part of; null for none.</param>
+    /// <summary>The data that the history needs about one entry.</summary>
+    /// <param name="Claimed">The claimed Unix time in milliseconds, even if it is in the future; 0 if no time was recorded.</param>
+    /// <param name="By">The writer.</param>
+    /// <param name="Removed">The weight of the removed content: see <see cref="ItemWeight"/>.</param>
+    /// <param name="Undo">The mark of the revert or restore that wrote the entry; null for an ordinary write.</param>
     public readonly record struct Write(long Claimed, ChangeAuthor By, int Removed, string? Undo);
 
-    /// <summary>Those of an object. Use them before you ask at another time.</summary>
+    /// <summary>Returns the object's cache. The cache is shared, so finish using it before the next call sets a different current time.</summary>
     /// <param name="obj">The object.</param>
-    /// <param name="now">Milliseconds since 1970: later stamps are not believed.</param>
-    /// <exception cref="Model.Parts.NotHeldException">Only a part of the object is here.</exception>
+    /// <param name="now">The current Unix time in milliseconds. Times more than five minutes later are ignored.</param>
+    /// <exception cref="Model.Parts.NotHeldException">The object is a partial copy.</exception>
     public static EntryStamps Of(ReplicatedObject obj, long now)
     {
         if (obj.Scope.Held is not null) throw new Model.Parts.NotHeldException(HistoryMessages.OnlyPart.Detail);
@@ -42,10 +45,10 @@ internal sealed class EntryStamps
         return stamps;
     }
 
-    /// <summary>Writer and time of an entry. The time is 0 where it is not told, or yet to come. Equal writers are one object.</summary>
+    /// <summary>Returns an entry's time and writer. The time is 0 if it is missing or in the future. Equal writers share one instance.</summary>
     public (long Time, ChangeAuthor By) this[int entry] => WriteOf(entry) is var write && write.Claimed <= _latest ? (write.Claimed, write.By) : (0, write.By);
 
-    /// <summary>All that the history needs of an entry. One with <see cref="Stamp.Shared"/> has the stamp of the undo that follows it.</summary>
+    /// <summary>Returns the history data of an entry. An entry with <see cref="Stamp.Shared"/> takes the stamp of the undo entry that follows it.</summary>
     public Write WriteOf(int entry)
     {
         if (_read.TryGetValue(entry, out var write)) return write;
@@ -60,7 +63,7 @@ internal sealed class EntryStamps
         return write;
     }
 
-    /// <summary>Reads entries ahead, in the order in which they were stored: in any other, each costs as much as its neighbours together.</summary>
+    /// <summary>Loads entries into the cache in storage order. In any other order, reading one entry costs as much as reading all its neighbours.</summary>
     public void ReadAll(IEnumerable<int> entries)
     {
         int[] unread = [.. entries.Where(entry => !_read.ContainsKey(entry))];
@@ -68,14 +71,14 @@ internal sealed class EntryStamps
         foreach (int entry in unread) _ = this[entry];
     }
 
-    /// <summary>The same as the answer to who wrote an item.</summary>
+    /// <summary>Returns an entry's writer and time as an <see cref="Authorship"/>.</summary>
     public Authorship AuthorshipOf(int entry)
     {
         var (time, by) = this[entry];
         return new(by.Name, by.KeyId, TimeOf(time));
     }
 
-    /// <summary>Milliseconds since 1970 as a time; null for 0.</summary>
+    /// <summary>Converts a Unix time in milliseconds; returns null for 0.</summary>
     public static DateTimeOffset? TimeOf(long time) => time == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(time);
 
     private Write Read(int entry)
@@ -88,7 +91,7 @@ internal sealed class EntryStamps
         return new(stamp.Time, by, int.CreateSaturating(RemovedBy(payload, _object)), stamp.IsOfUndo ? stamp.Mark : null);
     }
 
-    // The first entry that stands on another; 0 for none.
+    // Returns the first direct successor of an entry among the next few arrivals, or 0 if there is none.
     private int NextAfter(int entry) => Enumerable.Range(entry + 1, Math.Min(ArrivalsBetweenMax, _object.Scope.Log.Count - entry - 1))
         .FirstOrDefault(next => _object.Scope.Log.PrevOf(next).Contains(entry));
 
@@ -102,7 +105,7 @@ internal sealed class EntryStamps
         _ => 0,
     };
 
-    // Only where the type has checked the signature: elsewhere a payload can name any author.
+    // Returns a key only if the type has verified the signature, because an unverified payload can name any author.
     private string? SignerOf(int entry) => _object switch
     {
         GuardedObject ours => ours.AuthorOf(entry),
@@ -111,10 +114,10 @@ internal sealed class EntryStamps
         _ => null,
     };
 
-    /// <summary>Weight of a removed item, field or element: about that of 13 characters.</summary>
+    /// <summary>The weight of a removed item, field or element. It equals the weight of about 13 removed characters.</summary>
     public const int ItemWeight = 40;
 
     private const int CharacterWeight = 3;
     private const int ArrivalsBetweenMax = 64;
-    private const long SkewMax = 5 * 60_000;   // ms by which a writer's clock may be ahead of ours
+    private const long SkewMax = 5 * 60_000;   // The milliseconds by which a writer's clock may be ahead of the local clock.
 }

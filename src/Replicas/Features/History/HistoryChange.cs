@@ -3,18 +3,20 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>One change in an object's history: the writes between two pauses of five minutes, those of an hour, a large removal, or an undo.</summary>
-/// <param name="Version">The object with this change.</param>
-/// <param name="Before">The object without it: the version of the change before.</param>
-/// <param name="Began">The earliest time that its writers claim; null where no write tells its time.</param>
-/// <param name="Ended">The latest such time.</param>
-/// <param name="By">The writers, in the order in which they began.</param>
-/// <param name="Entries">Number of the writes.</param>
-/// <param name="Last">The last write's entry, by which commands name the change.</param>
+/// <summary>
+/// One change in an object's history: a group of writes between two five-minute pauses, about an hour of writes, a large removal, or an undo.
+/// </summary>
+/// <param name="Version">The version after this change.</param>
+/// <param name="Before">The version before this change, which is the version of the previous change.</param>
+/// <param name="Began">The earliest time that the writers claim; null if no write has a time.</param>
+/// <param name="Ended">The latest time that the writers claim; null if no write has a time.</param>
+/// <param name="By">The writers, in the order of their first writes.</param>
+/// <param name="Entries">The number of writes.</param>
+/// <param name="Last">The entry of the last write. Commands identify the change by this hash.</param>
 public sealed record HistoryChange(
     Position Version, Position Before, DateTimeOffset? Began, DateTimeOffset? Ended, IReadOnlyList<ChangeAuthor> By, int Entries, ContentHash Last);
 
 /// <summary>A writer in an object's history.</summary>
 /// <param name="Name">The name that the writer claims, without control characters; null for none.</param>
-/// <param name="KeyId">The key that has signed: in a private object, the person's. Null where writes are not signed.</param>
+/// <param name="KeyId">The signing key, which in a private object is the person's key; null if writes are not signed.</param>
 public sealed record ChangeAuthor(string? Name, KeyId? KeyId);

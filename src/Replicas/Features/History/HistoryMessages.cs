@@ -8,13 +8,13 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions about who wrote what, and when. <c>Now</c> is the asker's time, in milliseconds since 1970. Source: docs/history.md.</summary>
+/// <summary>Queries for history and authorship. <c>Now</c> is the caller's Unix time in milliseconds. Source: docs/history.md.</summary>
 internal static class HistoryMessages
 {
-    /// <summary>The latest changes; answers a list of <see cref="HistoryChange"/>.</summary>
+    /// <summary>A query for the latest changes. It returns a list of <see cref="HistoryChange"/>.</summary>
     public sealed record GetChanges(long Now) : IObjectQuery
     {
-        /// <summary>The entry that they end with, if it is among the latest.</summary>
+        /// <summary>If this entry is in the returned page, the writes after it are omitted.</summary>
         public ContentHash? UpTo { get; init; }
 
         /// <inheritdoc/>
@@ -22,7 +22,7 @@ internal static class HistoryMessages
             new Timeline(target, at, Now).Changes(UpTo is { } hash && target.Scope.Log.TryIndex(hash, out int last) ? last : null);
     }
 
-    /// <summary>Entries whose hashes begin with a text; answers a list of two at most.</summary>
+    /// <summary>A query for the entries whose hashes start with a prefix. It returns at most two hashes.</summary>
     public sealed record FindEntries(string Beginning) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -40,14 +40,14 @@ internal static class HistoryMessages
         }
     }
 
-    /// <summary>The difference of two versions, also where it is empty; tells <see cref="ObjectDelta"/>.</summary>
+    /// <summary>Reports the difference between two versions as an <see cref="ObjectDelta"/>, even if the difference is empty.</summary>
     public sealed record Difference : IObjectDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => target.Delta(before, after);
     }
 
-    /// <summary>The authors of a text, part by part; answers a list of <see cref="TextAuthorship"/>.</summary>
+    /// <summary>A query for the authors of a text's ranges. It returns a list of <see cref="TextAuthorship"/>.</summary>
     public sealed record TextAuthors(long Now) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at)
@@ -65,7 +65,7 @@ internal static class HistoryMessages
         }
     }
 
-    /// <summary>The author of each item of a list; answers a list of <see cref="Authorship"/>.</summary>
+    /// <summary>A query for the author of each item of a list. It returns a list of <see cref="Authorship"/>.</summary>
     public sealed record ListAuthors(long Now) : ObjectQuery<ReplicatedSequence>
     {
         internal override object AnswerFor(ReplicatedSequence target, DagVersion at)
@@ -75,7 +75,7 @@ internal static class HistoryMessages
         }
     }
 
-    /// <summary>The last writer of each item of a map; answers a dictionary of <see cref="Authorship"/> by keys.</summary>
+    /// <summary>A query for the last writer of each item of a map. It returns a dictionary of <see cref="Authorship"/> by item key.</summary>
     public sealed record MapAuthors(long Now) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -84,7 +84,7 @@ internal static class HistoryMessages
             var authors = new Dictionary<string, Authorship>(StringComparer.Ordinal);
             foreach (string field in target.FieldsEver)
             {
-                // Each change of a property writes the field of the item itself, too.
+                // The item's own field is enough, because each change to a property also writes that field.
                 if (ItemLayout.Of(field) is not ({ } key, "")) continue;
                 int[] writes = [.. view.Entries(field).Where(entry => target.CandidateOf(entry, field).Value is not null)];
                 if (writes.Length > 0) authors.Add(key, stamps.AuthorshipOf(writes.MaxBy(entry => stamps[entry].Time)));
@@ -102,7 +102,7 @@ internal static class HistoryMessages
 
     private readonly record struct TextPart(int Length, ChangeAuthor By, long Earliest, long Latest)
     {
-        // Null where they stay apart. A time of 0 is far from all others.
+        // Merges two ranges, or returns null if their authors differ or their times are too far apart. A missing time (0) is far from any real time.
         public TextPart? With(TextPart next)
         {
             var both = new TextPart(Length + next.Length, By, Math.Min(Earliest, next.Earliest), Math.Max(Latest, next.Latest));
@@ -110,6 +110,6 @@ internal static class HistoryMessages
         }
     }
 
-    /// <summary>Refusal of a partial copy.</summary>
+    /// <summary>The error that a partial copy returns for history queries.</summary>
     public static readonly Reject OnlyPart = new(RejectCode.Declined, "only a part of the object is here, and not its history: get a full copy");
 }

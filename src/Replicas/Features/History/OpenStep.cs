@@ -2,8 +2,8 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Step of an undo while its work runs: collects the entries that this flow of control writes, through any handle.</summary>
-/// <param name="writer">Whose step it is; null for a call of a page, which keeps its steps itself.</param>
+/// <summary>An undo step that is in progress. It collects the entries that the current async flow writes through any handle.</summary>
+/// <param name="writer">The owner of the step; null for a call from a web page, which manages its own undo stack.</param>
 internal sealed class OpenStep(Writer? writer)
 {
     private static readonly AsyncLocal<OpenStep?> Ambient = new();
@@ -12,12 +12,12 @@ internal sealed class OpenStep(Writer? writer)
     private readonly Lock _lock = new();
     private readonly OrderedDictionary<(IObjectHost Host, ContentHash Root), List<ContentHash>> _written = [];
     private readonly TaskCompletionSource _over = new();
-    private int _underWay = 1;   // the work itself, and the writes and inner steps that it has begun
+    private int _underWay = 1;   // Counts the work itself, plus its unfinished writes and nested steps.
 
-    /// <summary>The writer's name; null for the peer's.</summary>
+    /// <summary>The writer's name; null to use the peer's name.</summary>
     public string? Name => _writer?.Name;
 
-    /// <summary>The entries so far, by objects.</summary>
+    /// <summary>The entries written so far, grouped by root object.</summary>
     public List<StepPart> Written
     {
         get
@@ -26,8 +26,10 @@ internal sealed class OpenStep(Writer? writer)
         }
     }
 
-    /// <summary>The innermost step of the caller that is not over. It stays open until <see cref="Leave"/>.</summary>
-    /// <param name="of">Only a step of this writer; null for any.</param>
+    /// <summary>
+    /// Enters the caller's innermost unfinished step, which then stays open until <see cref="Leave"/>. Returns null if there is no such step.
+    /// </summary>
+    /// <param name="of">Only steps of this writer are considered; null for steps of any writer.</param>
     public static OpenStep? Enter(Writer? of = null)
     {
         var step = Ambient.Value;
@@ -35,10 +37,10 @@ internal sealed class OpenStep(Writer? writer)
         return step;
     }
 
-    /// <summary>Keeps the writes of the calling async method out of all steps: an undo must not take back what the library writes for itself.</summary>
+    /// <summary>Excludes the writes of the calling async method from all steps, because an undo must not revert the library's own writes.</summary>
     public static void StayOut() => Ambient.Value = null;
 
-    /// <summary>Runs the work of a new step. Done when its writes are, also those that it has not awaited.</summary>
+    /// <summary>Runs the work of a new step. It completes when all the step's writes have finished, including writes that the work did not await.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> work)
     {
         try
@@ -51,7 +53,7 @@ internal sealed class OpenStep(Writer? writer)
         }
     }
 
-    /// <summary>Runs work within a step that was entered, and leaves it.</summary>
+    /// <summary>Runs work inside a step that the caller has entered, and then leaves the step.</summary>
     public async Task<T> JoinAsync<T>(Func<Task<T>> work)
     {
         Ambient.Value = this;
@@ -65,7 +67,7 @@ internal sealed class OpenStep(Writer? writer)
         }
     }
 
-    /// <summary>The entries without those that have no undo.</summary>
+    /// <summary>Returns the written entries that support undo.</summary>
     public async Task<List<StepPart>> UndoableAsync()
     {
         var parts = new List<StepPart>();
@@ -93,7 +95,8 @@ internal sealed class OpenStep(Writer? writer)
         if (isLast) _over.SetResult();
     }
 
-    // The writes are stored, so the step must not fail here. Its undo says what is wrong with the object.
+    // Returns the entries that do not support undo. Errors are ignored, because the writes are already stored and the step must not fail.
+    // A later undo reports any problem with the object.
     private static async Task<IReadOnlyList<ContentHash>> LastingAsync(ObjectHandle root, IReadOnlyList<ContentHash> entries)
     {
         var lasting = root.AskAsync<IReadOnlyList<ContentHash>>(new PatchMessages.Lasting(entries));
@@ -101,7 +104,7 @@ internal sealed class OpenStep(Writer? writer)
         return lasting.IsCompletedSuccessfully ? await lasting.ConfigureAwait(false) : [];
     }
 
-    // A task that the work has started can outlive it, and still has this as its step.
+    // A task that the work started can outlive the step and still have it as its ambient step. Such a task must not enter the finished step.
     private bool TryEnter()
     {
         lock (_lock)

@@ -9,10 +9,12 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands that take writes back. Each comes to any number of operations, which <see cref="LocalObject"/> plans and writes in one turn.</summary>
+/// <summary>
+/// Commands for undo, revert and restore. Each expands to any number of operations, which <see cref="LocalObject"/> plans and writes without interruption.
+/// </summary>
 internal static class PatchMessages
 {
-    /// <summary>A command that comes to a <see cref="Patch"/>. It is sent alone.</summary>
+    /// <summary>A command that expands to a <see cref="Patch"/>. It cannot be combined with other commands.</summary>
     public abstract record Patching : IObjectCommand
     {
         /// <inheritdoc/>
@@ -20,20 +22,22 @@ internal static class PatchMessages
             ObjectTypes.Refuse("an undo is written alone, not as a part of something else", out why);
     }
 
-    /// <summary>Takes back entries, in whatever order they are given. Those that have no undo are passed over.</summary>
+    /// <summary>Reverts entries, which may be given in any order. Entries that do not support undo are skipped.</summary>
     public sealed record Undo(IReadOnlyList<ContentHash> Entries) : Patching;
 
-    /// <summary>Takes back the entries that a version has and an earlier one has not.</summary>
+    /// <summary>Reverts the entries that are in <c>Version</c> but not in <c>Before</c>.</summary>
     public sealed record Revert(Position Version, Position Before) : Patching;
 
-    /// <summary>Makes the object show what a version does.</summary>
+    /// <summary>Restores the object's contents to those of a version.</summary>
     public sealed record Restore(Position Version) : Patching;
 
-    /// <summary>One operation of a patch or an edit. Each object on the way to a nested one signs as its own authority asks.</summary>
-    /// <remarks>It is valid without those that are sent with it. The rights to all of them are checked before the first is written.</remarks>
+    /// <summary>One operation of a patch or an edit. Each object on the path to a nested object signs it as that object's permissions require.</summary>
+    /// <remarks>
+    /// The operation is valid independently of the others in its batch. The permissions for the whole batch are checked before the first write.
+    /// </remarks>
     public sealed record Planned(Literal.Map Payload) : IObjectCommand
     {
-        /// <summary>Its action and where it is done: operations that agree in this take the same rights.</summary>
+        /// <summary>The action and the path to its target. Operations of the same kind need the same permissions.</summary>
         public string Kind => Inner is { } inner ? Payload.Text("elementHash") + inner.Kind : Payload.Text("action") ?? "";
 
         private Planned? Inner => Payload["updatePayload"] is Literal.Map inner ? new(inner) : null;
@@ -47,14 +51,14 @@ internal static class PatchMessages
         }
     }
 
-    /// <summary>Those of some entries that have no undo; answers a list of <see cref="ContentHash"/>.</summary>
+    /// <summary>A query for the given entries that do not support undo. It returns a list of <see cref="ContentHash"/>.</summary>
     public sealed record Lasting(IReadOnlyList<ContentHash> Entries) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) =>
             (IReadOnlyList<ContentHash>)[.. Entries.Where(hash => !target.Scope.Log.TryIndex(hash, out int entry) || !HasUndo(target, entry))];
 
-        // By its tags: payloads would have to be read and decrypted.
+        // Uses only the entry's tags, because a payload would have to be read and decrypted.
         private static bool HasUndo(ReplicatedObject target, int entry)
         {
             var scope = target.Scope;

@@ -2,16 +2,16 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Settings of the stamps that a peer, or one of its pages, writes. HOCON: <c>hhs.name</c>, <c>hhs.times</c>.</summary>
-/// <param name="name">What others see in the history; null for no name.</param>
-/// <param name="tellsTimes">Whether they see when.</param>
+/// <summary>Settings for the stamps (writer name and time) on the writes of a peer or one of its pages. HOCON: <c>hhs.name</c>, <c>hhs.times</c>.</summary>
+/// <param name="name">The name that other people see in the history; null for no name.</param>
+/// <param name="tellsTimes">Whether stamps include the time of the write.</param>
 internal sealed class StampSettings(string? name, bool tellsTimes)
 {
     private readonly string? _name = Stamp.Clean(name);
 
-    /// <summary>The stamp of what is written now.</summary>
+    /// <summary>Returns the stamp for a write at the current time.</summary>
     public Stamp Now(TimeProvider clock) => new(tellsTimes ? clock.GetUtcNow().ToUnixTimeMilliseconds() : 0, null, _name);
 
-    /// <summary>Times, and no name.</summary>
+    /// <summary>The default settings, which record times but no name.</summary>
     public static readonly StampSettings Default = new(null, tellsTimes: true);
 }

@@ -11,11 +11,11 @@ internal static class StepRecorder
     {
         if (cancel.IsCancellationRequested || OpenStep.Enter() is not { } step)
             return handle.SendAsync<ObjectProtocol.Applied>(message, cancel);
-        // The caller may give up waiting. The step still has to hear what was written.
+        // The caller may cancel the wait, but the step must still learn which entries were written.
         return SendInStepAsync(handle, message, step).WaitAsync(cancel);
     }
 
-    /// <summary>Makes entries a part of the caller's step that an earlier attempt of the same call has written.</summary>
+    /// <summary>Adds entries that an earlier attempt of the same call wrote to the caller's undo step, if there is one.</summary>
     public static void AddToStep(ObjectHandle handle, IReadOnlyList<ContentHash> entries)
     {
         if (OpenStep.Enter() is not { } step) return;

@@ -4,10 +4,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The latest entries of an object at a version, in order of time, and the changes that they make.</summary>
+/// <summary>One page of an object's history: the latest entries at a version, ordered by time and grouped into changes.</summary>
 /// <remarks>
-/// No entry is earlier than what it stands on, and entries of equal time keep their order of arrival. So each beginning of the order is a version.
-/// Each replica works this out by itself, so two can differ where times are equal, or where a page of the history ends.
+/// No entry is ordered before its predecessors, and entries with equal times stay in arrival order. So every prefix of the order is a valid version.
+/// Each replica computes the order locally, so two replicas can differ for equal times or at a page boundary.
 /// </remarks>
 internal sealed class Timeline
 {
@@ -15,15 +15,15 @@ internal sealed class Timeline
     private readonly DagLog _log;
     private readonly EntryStamps _stamps;
     private readonly Func<int, bool>? _counts;
-    private readonly int _made;   // the entry that has made the object
+    private readonly int _made;   // The index of the entry that created the object.
     private readonly List<(long Time, int Entry)> _order = [];
-    private readonly List<Range> _spans = [];   // the changes of which no entry is older
-    private DagVersion _older;   // all that is before the entries
+    private readonly List<Range> _spans = [];   // The changes that lie completely within this page.
+    private DagVersion _older;   // The version that contains everything before this page.
 
     /// <param name="obj">The object, which may be nested.</param>
-    /// <param name="at">The version.</param>
-    /// <param name="now">Milliseconds since 1970.</param>
-    /// <param name="entries">How many entries it has: the last that came. It takes more until the latest change is whole.</param>
+    /// <param name="at">The version at which the page ends.</param>
+    /// <param name="now">The current Unix time in milliseconds.</param>
+    /// <param name="entries">The page size, counted from the last entry to arrive. It is doubled until the page contains a complete change.</param>
     public Timeline(ReplicatedObject obj, DagVersion at, long now, int entries = PageEntries)
     {
         (_scope, _log, _stamps) = (obj.Scope, obj.Scope.Log, EntryStamps.Of(obj, now));
@@ -32,11 +32,11 @@ internal sealed class Timeline
         while (!TryTake(at, entries)) entries *= 2;
     }
 
-    /// <summary>The changes, the latest first. Earlier ones are in the timeline at the last one's <see cref="HistoryChange.Before"/>.</summary>
-    /// <param name="upTo">An entry. If it is in one of the changes, all that follows it is left out.</param>
+    /// <summary>Returns the changes, newest first. The next page is the timeline at the last change's <see cref="HistoryChange.Before"/>.</summary>
+    /// <param name="upTo">An entry's index. If one of the changes contains that entry, all later writes are omitted.</param>
     public IReadOnlyList<HistoryChange> Changes(int? upTo = null)
     {
-        // A version can have a tip in each chain, and a peer can make thousands of chains.
+        // Limit the size of the result: a version can have a head in each chain, and a peer can create thousands of chains.
         int width = _order.Select(each => _log.ChainOf(each.Entry)).Distinct().Count() + _older.Tips.Length;
         var spans = _spans[Math.Max(0, _spans.Count - Math.Clamp(TipsMax / width, 1, ChangesMax))..];
         int start = spans is [var first, ..] ? first.Start.Value : 0;
@@ -54,11 +54,11 @@ internal sealed class Timeline
         return changes;
     }
 
-    // False if so few entries hold no whole change.
+    // Loads a page of this many entries. Returns false if the page is too small to contain a complete change.
     [MemberNotNull(nameof(_older))]
     private bool TryTake(DagVersion at, int entries)
     {
-        var latest = new List<int>();   // with those of the log's other objects between them
+        var latest = new List<int>();   // This includes entries of the other objects that share the log.
         int cut = at.Tips.Length > 0 ? at.Tips[^1] : _made;
         for (int own = 0; cut > _made && own < entries; cut--)
         {
@@ -70,7 +70,7 @@ internal sealed class Timeline
         var below = latest.SelectMany(entry => _log.PrevOf(entry).ToArray()).Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
         _older = cut <= _made ? _log.VersionOf(_made) : _log.MinimalVersionOf(below);
         PutInOrder(latest);
-        // Older entries can belong to the first change that follows them in time, and to those before it.
+        // Entries before the page can belong to the first change that follows them in time, or to an earlier change. Such changes are omitted.
         long oldUntil = _older.Tips.ToArray().Select(ToldBy).DefaultIfEmpty().Max();
         int doubtful = cut <= _made ? -1 : _order.Count(each => each.Time < oldUntil);
         _spans.AddRange(new ChangeBounds([.. _order.Select(each => _stamps.WriteOf(each.Entry))]).All().Where(span => span.Start.Value > doubtful));
@@ -80,7 +80,7 @@ internal sealed class Timeline
     // A rejected write has changed nothing, so the history leaves it out.
     private bool IsOwn(int entry) => IsWrite(entry) && _counts?.Invoke(entry) != false;
 
-    // A removal from a private object stands among the contents, and is no write to them.
+    // In a private object, the removal of a member is logged among the contents, but it is not a write to the contents.
     private bool IsWrite(int entry)
     {
         if (entry <= _made) return false;
@@ -112,7 +112,7 @@ internal sealed class Timeline
 
     private HistoryChange ChangeOf(List<(long Time, int Entry)> entries, DagVersion before, DagVersion version)
     {
-        // Not the times of the order: there, one clock that is ahead moves all later writes.
+        // Use the claimed times, not the sort times. In the sort order, one fast clock moves all later writes forward.
         long[] told = [.. entries.Select(each => _stamps[each.Entry].Time).Where(time => time != 0).DefaultIfEmpty()];
         var (began, ended) = (told.Min(), told.Max());
         ChangeAuthor[] by = [.. entries.Select(each => _stamps[each.Entry].By).Distinct()];
@@ -120,7 +120,7 @@ internal sealed class Timeline
         return new(_log.PositionOf(version), _log.PositionOf(before), EntryStamps.TimeOf(began), EntryStamps.TimeOf(ended), by, entries.Count, last);
     }
 
-    private const int PageEntries = 10_000;   // others have their turn between two pages of a history
+    private const int PageEntries = 10_000;   // Paging lets the object handle other requests during a long history.
     private const int ChangesMax = 1_000;
-    private const int TipsMax = 100_000;   // of all versions in one answer
+    private const int TipsMax = 100_000;   // The limit on the heads of all versions in one result.
 }

@@ -5,34 +5,34 @@ namespace Hhs.Actors.Collections;
 /// <summary>A family of collections on an app's server, such as one board for each team. Source: docs/login.md.</summary>
 public interface IReplicatedFamily
 {
-    /// <summary>The keys of the collections that exist, in ordinal order.</summary>
+    /// <summary>Returns the keys of the existing collections, in ordinal order.</summary>
     Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default);
 }
 
-/// <summary>A family of maps.</summary>
+/// <summary>A family of maps on an app's server, with one map for each key.</summary>
 public interface IReplicatedMaps<T> : IReplicatedFamily where T : notnull
 {
-    /// <summary>The collection that pages open as <c>FAMILY/KEY</c>. Its first use creates it.</summary>
+    /// <summary>Returns the collection that pages open as <c>FAMILY/KEY</c>. The collection is created on first use.</summary>
     IReplicatedMap<T> this[string key] { get; }
 }
 
-/// <summary>A family of lists.</summary>
+/// <summary>A family of lists on an app's server, with one list for each key.</summary>
 public interface IReplicatedLists<T> : IReplicatedFamily where T : notnull
 {
     /// <inheritdoc cref="IReplicatedMaps{T}.this"/>
     IReplicatedList<T> this[string key] { get; }
 }
 
-/// <summary>A family of logs.</summary>
+/// <summary>A family of logs on an app's server, with one log for each key.</summary>
 public interface IReplicatedLogs<T> : IReplicatedFamily where T : notnull
 {
     /// <inheritdoc cref="IReplicatedMaps{T}.this"/>
     IReplicatedLog<T> this[string key] { get; }
 }
 
-/// <summary>A family of texts.</summary>
+/// <summary>A family of texts on an app's server, with one text for each key.</summary>
 public interface IReplicatedTexts : IReplicatedFamily
 {
-    /// <summary>The text that pages open as <c>FAMILY/KEY</c>. Its first use creates it.</summary>
+    /// <summary>Opens the text that pages open as <c>FAMILY/KEY</c>. The text is created on first use.</summary>
     Task<TextHandle> OpenAsync(string key, CancellationToken cancel = default);
 }

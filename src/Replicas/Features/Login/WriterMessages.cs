@@ -8,17 +8,17 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions about a writer in the objects of an app with a login. Each answers <see cref="bool"/>.</summary>
+/// <summary>Queries about a writer's key in an app with a login. Each returns a <see cref="bool"/>.</summary>
 internal static class WriterMessages
 {
-    /// <summary>Whether a key may write, by the permissions that count for the object. Without permissions every key may.</summary>
+    /// <summary>A query for whether a key may write, according to the permissions applied to the object. Without permissions, every key may write.</summary>
     public sealed record MayWrite(KeyId Key) : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at) => target is not GuardedObject { Authority: { } authority }
             || authority.HoldsCondition(Literal.Map.Of(("keyId", $"{Key}"), ("capability", Permission)))!.Evaluate(at, at) is ConditionOutcome.Holds;
     }
 
-    /// <summary>Whether a permissions object has enrolled a key.</summary>
+    /// <summary>A query for whether a key is enrolled in a permissions object.</summary>
     public sealed record IsEnrolled(KeyId Key) : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at) => ((ReplicatedCapabilities)target).View(at).IsIdentity($"{Key}");

@@ -3,10 +3,10 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Stored objects that are judged by another one: they would have it fetched again if it was deleted.</summary>
+/// <summary>Finds stored objects that need another object to validate their entries. If that object were deleted, they would fetch it again.</summary>
 internal static class Dependents
 {
-    /// <summary>One of them; null if there is none.</summary>
+    /// <summary>Returns the id of one object that depends on the given object, or null if there is none.</summary>
     public static ContentHash? FirstOf(ContentHash id, IJournal journal, CancellationToken cancel = default)
     {
         foreach (var other in journal.Objects.Select(o => o.ObjectId).Where(other => other != id))
@@ -16,7 +16,7 @@ internal static class Dependents
         }
         foreach (var part in StoredPart.All(journal).Where(part => part != id))
         {
-            // Of a part there is no log; its create entry names what the object is judged by.
+            // A partial copy has no log, but its create entry names the objects that it depends on.
             string? create = new StoredPart(journal, part).Head?.Create.Payload.ToString();
             if (create?.Contains(id.ToString(), StringComparison.Ordinal) == true) return part;
         }
@@ -31,7 +31,7 @@ internal static class Dependents
         }
         catch (InvalidDataException)
         {
-            return false;   // its index is damaged: it cannot be opened either
+            return false;   // The object's index is damaged, so the object cannot be opened and will fetch nothing.
         }
     }
 }

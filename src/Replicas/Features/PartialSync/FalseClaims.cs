@@ -5,13 +5,13 @@ using Hhs.Model.States;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Keys that were caught at signing a false state, each with such a claim: together with the log it is the proof.</summary>
+/// <summary>Records the keys that have signed a false snapshot. Each key is stored with that snapshot, which together with the log is the proof.</summary>
 internal static class FalseClaims
 {
-    /// <summary>Notes that the log here shows a claim to be false.</summary>
+    /// <summary>Records a signed snapshot that the local log proves false.</summary>
     public static void Add(IJournal journal, StateClaim claim) =>
         journal.PutSetting(StoreKeys.FalseClaim + claim.Author.KeyId, JsonText.Write(claim.ToLiteral()));
 
-    /// <summary>Whether a key was caught.</summary>
+    /// <summary>Returns whether the key is known to have signed a false snapshot.</summary>
     public static bool Has(IJournal journal, KeyId key) => journal.TryGetSetting(StoreKeys.FalseClaim + key, out _);
 }

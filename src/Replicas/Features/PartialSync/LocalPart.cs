@@ -12,8 +12,8 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>A part of an object as a node has it, whatever runs the node: what it stands on, what came since, and the object that these make.</summary>
-/// <remarks>The object is an ordinary one on a log that begins with a state, so commands and questions are those of whole objects.</remarks>
+/// <summary>A local partial copy, independent of the runtime: its base snapshot, the entries since that snapshot, and the resulting object.</summary>
+/// <remarks>The object is an ordinary object whose log starts with a snapshot, so it accepts the same commands and queries as a full copy.</remarks>
 internal sealed class LocalPart(
     ContentHash id, PartTerms terms, IJournal journal, TypeRegistry types, IForeignObjects foreign, SecretKey identity, IRandomSource random) : IPartReplica
 {
@@ -23,7 +23,7 @@ internal sealed class LocalPart(
     private Entry? _create;
     private int _baseCount;
 
-    /// <summary>The object; null before there is a base.</summary>
+    /// <summary>The object; null until the first snapshot has arrived.</summary>
     public LocalObject? Object { get; private set; }
 
     /// <inheritdoc cref="LocalObject.CallFailed"/>
@@ -32,7 +32,7 @@ internal sealed class LocalPart(
     /// <inheritdoc cref="StoredPart.MayName"/>
     public Action<ContentHash>? MayName { get => _stored.MayName; set => _stored.MayName = value; }
 
-    /// <summary>The object's create entry, once it is known.</summary>
+    /// <summary>The object's create entry; null until it is known.</summary>
     public Entry? Create => _create ?? _base?.Create;
 
     public ContentHash Id => id;
@@ -49,21 +49,23 @@ internal sealed class LocalPart(
 
     public IReadOnlyList<HeldRange> Held => _base?.Ranges ?? [];
 
-    // What is wanted does not change while a part is open.
+    // True if a wanted range is missing. The wanted ranges do not change while the partial copy is open.
     public bool IsLacking => _base is null || Wanted.Any(range => !_base.Ranges.Any(range.IsMetBy));
 
-    /// <summary>How far the part has come: while a capability object lacks what it is judged by, it is neither read nor written.</summary>
-    /// <param name="shown">What peers have shown of it.</param>
+    /// <summary>
+    /// Returns the sync progress. It adds one waiting entry while the permissions object lacks needed entries, which blocks reads and writes.
+    /// </summary>
+    /// <param name="shown">The progress that the sync with peers reports.</param>
     public SyncProgress ProgressOf(SyncProgress shown) =>
         Object?.Replica.Object!.CheckReadable(Object.Durable.Version) is Verdict.Waiting ? shown with { Waiting = shown.Waiting + 1 } : shown;
 
-    /// <summary>What the answers rest on.</summary>
+    /// <summary>Describes the snapshot on which query results are based; null until the first snapshot has arrived.</summary>
     public PartStatus? Status => _base is null ? null : new(_base.Holds, _base.Claim.Author.KeyId, _base.At, _own.Count) { IsWholeComing = terms.ThenWhole };
 
     public bool Contains(ContentHash entry) => Base?.Tips.Contains(entry) == true
         || (Object?.Replica.Log.TryIndex(entry, out int number) == true && number >= _baseCount);
 
-    // The node's own key is believed, and the keys that its owner has named.
+    // Accepts a snapshot signed by the node's own key or a trusted key, unless that key has signed a false snapshot before.
     public bool Believes(StateClaim claim)
     {
         bool isOfThisObject = claim.Head.Object == id && claim.Head.TypeId == ((Literal.Map?)Create?.Payload)?.Text("type");
@@ -73,17 +75,19 @@ internal sealed class LocalPart(
         return isTrusted && !FalseClaims.Has(journal, author);
     }
 
-    /// <summary>Takes up what is stored.</summary>
-    /// <param name="observe">Has the capability objects ready, by which the entries since are judged again.</param>
+    /// <summary>Loads the stored snapshot and the entries since.</summary>
+    /// <param name="observe">Loads the permissions objects that are needed to validate those entries again.</param>
     public void Open(Action<IEnumerable<ContentHash>> observe)
     {
         if (_stored.Read() is not var (found, since) || !TryBegin(found, out _)) return;
         observe(Object!.Replica.References);
-        Object.Replica.AssumeObserved();   // what was written here was signed in that way
+        Object.Replica.AssumeObserved();   // Local writes were signed with the rule set of the permissions object.
         foreach (var (entry, isOwn) in since) Take(entry, isOwn);
     }
 
-    /// <summary>The object's create entry has been found; null, or why there is no such part of it.</summary>
+    /// <summary>
+    /// Accepts the object's create entry and computes the wanted ranges. Returns null, or the reason why this partial copy is not possible.
+    /// </summary>
     public Reject? Found(Entry create)
     {
         if (create.Hash != id || create.Payload is not Literal.Map payload) return new(RejectCode.HashMismatch, "that is another object");
@@ -102,11 +106,11 @@ internal sealed class LocalPart(
         return null;
     }
 
-    /// <summary>Goes on from another state, and keeps it, unless it is none of this object or something was written here meanwhile.</summary>
-    /// <param name="to">The claim that was believed, and what was shown of the state.</param>
-    /// <param name="at">The time, to be kept.</param>
+    /// <summary>Switches to a new snapshot and stores it. It does not switch if the snapshot is invalid for this object or lacks a local write.</summary>
+    /// <param name="to">The trusted signed snapshot, and the received ranges of its state.</param>
+    /// <param name="at">The wall-clock time to store with the snapshot.</param>
     /// <param name="now">The time of the sync machine.</param>
-    /// <returns>What the sync machine is to hear: <see cref="SyncInput.EntriesAdmitted"/> if the part has moved.</returns>
+    /// <returns>The input for the sync machine: <see cref="SyncInput.EntriesAdmitted"/> if the switch succeeded.</returns>
     public SyncInput Move(SyncEffect.BaseMoved to, DateTimeOffset at, TimeSpan now)
     {
         var root = to.Claim.Head.Root;
@@ -117,19 +121,22 @@ internal sealed class LocalPart(
         bool isStored = TryStore(() =>
         {
             _stored.Move(next with { Rules = Object!.Replica.KnownRules });
-            _own.Clear();   // the state has them, or it would not have been taken
-            foreach (var entry in since) if (Take(entry, isOwn: false)) _stored.Add(entry, isOwn: false);   // what came while it was being shown
+            _own.Clear();   // The snapshot contains all local writes, as checked above.
+            // Reapply the entries that arrived while the snapshot was downloading.
+            foreach (var entry in since) if (Take(entry, isOwn: false)) _stored.Add(entry, isOwn: false);
         }, out _);
         return isStored ? new SyncInput.EntriesAdmitted([], now) : new SyncInput.EntryDeferred(root, now);
     }
 
-    /// <summary>The claim that the part rests on; null before there is a base.</summary>
+    /// <summary>The signed snapshot on which the partial copy is based; null until the first snapshot has arrived.</summary>
     public StateClaim? Claim => _base?.Claim;
 
-    /// <summary>How many entries the object is known to have.</summary>
+    /// <summary>The known number of entries in the full object.</summary>
     public int Entries => Base is null ? 0 : Base.Entries + Object!.Replica.Log.Count - _baseCount;
 
-    /// <summary>Judges entries of a peer, and keeps those that are admitted. What stands beside the part is put off: the next state has it.</summary>
+    /// <summary>
+    /// Validates a peer's entries and stores the valid entries. Entries that do not build on this copy are deferred, because the next snapshot includes them.
+    /// </summary>
     public ObjectProtocol.Judged Judge(IReadOnlyList<Entry> offered)
     {
         var judged = Object!.Judge(offered);
@@ -142,12 +149,12 @@ internal sealed class LocalPart(
         return judged with { Admitted = [.. here], Deferred = [.. beside] };
     }
 
-    /// <summary>Writes operations, and keeps them.</summary>
+    /// <summary>Writes operations and stores their entries.</summary>
     public LocalObject.Written Write(IReadOnlyList<IObjectCommand> commands, Stamp stamp = default)
     {
         LocalObject.Written written = null!;
         if (!TryStore(() => written = Object!.Write(commands, identity, AdmitOwn, stamp), out var why)) return new([], default, new(why));
-        Object!.TakeUnstored();   // the settings have them
+        Object!.TakeUnstored();   // Discard the pending entries, because they are already stored in the journal's settings.
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
         return written;
     }
@@ -161,7 +168,7 @@ internal sealed class LocalPart(
         return verdict;
     }
 
-    // Where the store has no room, what is stored is read again: the next write would stand on what is in memory alone.
+    // If the store fails, reloads the stored state. Otherwise the next write would build on entries that exist only in memory.
     private bool TryStore(Action change, out Reject why)
     {
         why = default;
@@ -203,7 +210,8 @@ internal sealed class LocalPart(
         var judged = Object!.Judge([entry]);
         bool isHere = Object.TakeUnstored().Count > 0;
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
-        if (isOwn && judged.Refused.Count == 0) _own.Add(entry);   // what cannot be judged yet is for peers who can
+        // A local entry that cannot be validated yet is still sent, because peers may be able to validate it.
+        if (isOwn && judged.Refused.Count == 0) _own.Add(entry);
         return isHere;
     }
 }

@@ -3,12 +3,14 @@ using Hhs.Protocols.Parts;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Peers that hold a part of a whole object: runs their <see cref="PartServer"/> on what is durable, and times its work.</summary>
+/// <summary>
+/// Serves a full copy to the peers that hold partial copies. It runs a <see cref="PartServer"/> on the durable state, and measures the time spent.
+/// </summary>
 internal sealed class PartHolders(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut)
 {
     private readonly PartServer _server = new(setup.Identity);
 
-    /// <summary>How many peers are told of each new claim.</summary>
+    /// <summary>The number of peers that receive each new signed snapshot.</summary>
     public int Followers => _server.Followers;
 
     public void Asked(PeerId peer, PartMessage message)

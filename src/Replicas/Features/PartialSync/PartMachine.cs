@@ -6,9 +6,11 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Decisions of a part, in a node and in a page: finds the object, takes a state, follows it, and answers meanwhile.</summary>
+/// <summary>
+/// The state machine of a partial copy, in a node or a page. It finds the object, fetches a snapshot, follows new entries, and handles requests.
+/// </summary>
 /// <remarks>
-/// A part and its sync run on one thread, so both are in here. It stores by itself and at once. Questions wait until there is a state.
+/// The copy and its sync run on one thread, so this class owns both. It stores entries synchronously. Requests wait until the first snapshot has arrived.
 /// </remarks>
 internal sealed class PartMachine : ReplicaMachine
 {
@@ -16,11 +18,11 @@ internal sealed class PartMachine : ReplicaMachine
     private readonly ObjectSync _sync;
     private readonly Action<SyncEffect> _carryOutSync;
 
-    /// <param name="part">The part, opened.</param>
-    /// <param name="settings">Bounds and paces of sync.</param>
-    /// <param name="setup">Its surroundings.</param>
-    /// <param name="carryOut">Carries out each effect.</param>
-    /// <param name="carryOutSync">Carries out timers, messages, charges and issues of the sync.</param>
+    /// <param name="part">The partial copy, already opened.</param>
+    /// <param name="settings">The limits and rates of sync.</param>
+    /// <param name="setup">The services that the host provides.</param>
+    /// <param name="carryOut">Executes each effect of the object.</param>
+    /// <param name="carryOutSync">Executes the effects of the sync: timers, messages, penalty points and issue reports.</param>
     public PartMachine(LocalPart part, SyncSettings settings, ReplicaSetup setup, Action<ObjectEffect> carryOut, Action<SyncEffect> carryOutSync)
         : base(setup, carryOut)
     {
@@ -29,7 +31,7 @@ internal sealed class PartMachine : ReplicaMachine
         Sync = new(part, setup.Random, settings);
     }
 
-    /// <summary>Its sync machine, to be read only.</summary>
+    /// <summary>The sync state machine. Callers may only read it.</summary>
     public PartSync Sync { get; }
 
     public override LocalObject? Local => _part.Object;
@@ -43,10 +45,10 @@ internal sealed class PartMachine : ReplicaMachine
         }
     }
 
-    /// <summary>Whether writes wait, since the whole object is taking over what was written here.</summary>
+    /// <summary>Whether writes are paused because the full copy is taking over the local writes.</summary>
     public bool AreWritesHeld { get; set; }
 
-    /// <summary>Goes on from the stored state, or looks for the object as long as the machine runs.</summary>
+    /// <summary>Resumes from the stored snapshot. Without a snapshot, it searches peers for the object for as long as the machine runs.</summary>
     public void Start()
     {
         if (Local is not null)
@@ -57,10 +59,10 @@ internal sealed class PartMachine : ReplicaMachine
         else if (!Setup.IsAlone) Carry(_sync.Seek(within: null, Setup.Now()));
     }
 
-    /// <summary>Takes what peers do, and the timers of the sync.</summary>
+    /// <summary>Passes a peer event or a timer event to the sync.</summary>
     public void Advance(SyncInput input) => Carry(_sync.Advance(input));
 
-    /// <summary>How far the part has come. The asker waits for that, so peers are asked sooner whether they have our writes.</summary>
+    /// <summary>Returns the sync progress. Because a caller is waiting, it also asks peers earlier whether they have the local writes.</summary>
     public SyncProgress AskProgress()
     {
         if (_part.OwnUncovered.Count > 0) Advance(new SyncInput.Awaited(Setup.Now()));
@@ -83,7 +85,7 @@ internal sealed class PartMachine : ReplicaMachine
                 break;
             case ObjectProtocol.Open: Answer(asker, Status); break;
             case ObjectProtocol.ShareWith: Decline(asker, "only a part of the object is here: get a full copy"); break;
-            default: return base.Handle(request) || TryWait(request);   // the whole object may come to answer it
+            default: return base.Handle(request) || TryWait(request);   // The request waits, because the full copy may arrive and handle it.
         }
         return true;
     }

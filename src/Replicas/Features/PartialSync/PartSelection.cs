@@ -7,15 +7,15 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Selection of a part of an object, as people say it: <c>last 100</c>, <c>fields a..f</c>.</summary>
-/// <remarks>What it means depends on the type, which is known once the object has been found. Source: docs/partial-sync.md.</remarks>
+/// <summary>Selects the data of a partial copy by a text such as <c>last 100</c> or <c>fields a..f</c>.</summary>
+/// <remarks>The meaning depends on the object's type, which is known only after the object has been found. Source: docs/partial-sync.md.</remarks>
 public sealed record PartSelection
 {
     private PartSelection(string text, Kind what, string from, string upTo, int count) => (Text, What, From, UpTo, Count) = (text, what, from, upTo, count);
 
     private enum Kind { All, First, Last, Names, Element, Hashes }
 
-    /// <summary>The words.</summary>
+    /// <summary>The text of the selection, such as <c>last 100</c>.</summary>
     public string Text { get; }
 
     private Kind What { get; }
@@ -26,10 +26,10 @@ public sealed record PartSelection
 
     private int Count { get; }
 
-    /// <summary>All that the object holds, without how it came about.</summary>
+    /// <summary>Selects all current contents of the object, without its history.</summary>
     public static readonly PartSelection All = new("all", Kind.All, "", "", 0);
 
-    /// <summary>Reads the words; false and what a person should know of the mistake.</summary>
+    /// <summary>Parses a selection. If the text is invalid, it returns false and an error message for the user.</summary>
     public static bool TryParse(string text, out PartSelection selection, out string why)
     {
         string said = text.Trim();
@@ -41,7 +41,7 @@ public sealed record PartSelection
         return read is not null;
     }
 
-    /// <summary>The range to ask for of an object of a type; false and the reason where that type has no such part.</summary>
+    /// <summary>Computes the range to request for an object type. Returns false and the reason if the type does not support this selection.</summary>
     internal bool TryWish(string typeId, out StateRange range, out string why)
     {
         range = StateRange.All;
@@ -54,7 +54,7 @@ public sealed record PartSelection
             case Kind.First when collection is StateNames.Fields: range = new StateRange.Places(0, Count); return true;
             case Kind.Names when collection is StateNames.Fields:
                 byte[] from = Encoding.UTF8.GetBytes(Count < 0 ? UpTo : From), upTo = Encoding.UTF8.GetBytes(UpTo);
-                // A name that was said whole is that one; of an item all fields; and 'a..f' has all that begins with f.
+                // 'field NAME' selects exactly that name, 'item KEY' selects all fields of the item, and 'a..f' includes all names that start with f.
                 bool isOne = Count < 0 && UpTo == From;
                 range = new StateRange.Keys(from, isOne ? upTo : [.. upTo, 0xff]);
                 return true;
@@ -62,7 +62,7 @@ public sealed record PartSelection
                 byte[] key = CanonicalJson.Hash(From).ToBytes();
                 range = new StateRange.Keys(key, key);
                 return true;
-            // A share of a large set, which several devices can divide among them: elements are in the order of their hashes.
+            // Elements are ordered by hash, so several devices can divide a large set by hash ranges.
             case Kind.Hashes when collection is StateNames.Elements:
                 range = new StateRange.Keys(Convert.FromHexString(From), Convert.FromHexString(UpTo.PadRight(2 * ContentHash.SizeBytes, 'f')));
                 return true;
@@ -79,7 +79,7 @@ public sealed record PartSelection
         }
     }
 
-    /// <summary>The collection that holds what an object of a type shows; null where a state does not come to one that can be gone on from.</summary>
+    /// <summary>Returns the snapshot collection that holds the contents of an object type, or null if the type does not support partial copies.</summary>
     internal static (string Name, bool IsKeyed)? CollectionOf(string typeId) =>
         TypeRegistry.BuiltIn.Describe(typeId)?.Collection is { } name ? (name, name is not (StateNames.Items or StateNames.Runs)) : null;
 

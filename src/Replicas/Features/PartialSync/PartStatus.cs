@@ -2,18 +2,18 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>An object of which a part is held.</summary>
-/// <param name="Id">The object.</param>
-/// <param name="Holds">What is here: "last 100".</param>
+/// <summary>Identifies a local partial copy.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="Holds">The selection that the copy holds, such as "last 100".</param>
 public sealed record PartSummary(ContentHash Id, string Holds);
 
-/// <summary>Basis of answers about an object of which not all is here.</summary>
-/// <param name="Holds">What is here: "last 100".</param>
-/// <param name="ClaimedBy">Whose word is taken for the state that it was taken from.</param>
-/// <param name="TakenAt">When that was.</param>
-/// <param name="Unconfirmed">Entries written here that no such state is known to have yet.</param>
+/// <summary>The status of a partial copy: the signed snapshot on which its data is based.</summary>
+/// <param name="Holds">The selection that the copy holds, such as "last 100".</param>
+/// <param name="ClaimedBy">The trusted key that signed the snapshot.</param>
+/// <param name="TakenAt">The time at which this device accepted the snapshot.</param>
+/// <param name="Unconfirmed">The number of local entries that no signed snapshot is known to include yet.</param>
 public sealed record PartStatus(string Holds, KeyId ClaimedBy, DateTimeOffset TakenAt, int Unconfirmed)
 {
-    /// <summary>Whether the whole object is on its way: it was opened by its state.</summary>
+    /// <summary>Whether the full copy is being downloaded, because the object was opened from a snapshot only to start faster.</summary>
     public bool IsWholeComing { get; init; }
 }

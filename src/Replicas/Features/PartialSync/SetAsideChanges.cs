@@ -4,15 +4,17 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Changes that were written here on a false state, and that the true log refuses. They are kept until the object is deleted.</summary>
-/// <remarks>They were acknowledged, so they are kept for people to write again. The log cannot hold them: each is a setting with its operation.</remarks>
+/// <summary>Local changes that were written on top of a false snapshot, and that the real log refuses. They are stored until the object is deleted.</summary>
+/// <remarks>
+/// The writes were acknowledged, so they are saved for the user to redo. The log cannot hold them, so each operation is stored as a journal setting.
+/// </remarks>
 internal sealed class SetAsideChanges(IJournal journal, ContentHash id)
 {
-    /// <summary>Their operations, in the order in which they were written.</summary>
+    /// <summary>The operations, in the order in which they were written.</summary>
     public IReadOnlyList<Literal> All =>
         [.. journal.Settings(Prefix).Select(kept => LiteralReader.TryRead(kept.Value.Span, out var operation, out _) ? operation : null).OfType<Literal>()];
 
-    /// <summary>Keeps them. The same list can be given again after a crash.</summary>
+    /// <summary>Stores the operations. It is safe to pass the same list again after a crash.</summary>
     public void Keep(IEnumerable<Literal> operations)
     {
         foreach (var (i, operation) in operations.Index())

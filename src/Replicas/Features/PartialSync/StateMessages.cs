@@ -5,10 +5,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions about the states of an object. Source: docs/protocol/states.md.</summary>
+/// <summary>Queries for the snapshots of an object. Source: docs/protocol/states.md.</summary>
 internal static class StateMessages
 {
-    /// <summary>What a version comes to; answers a <see cref="StateHead"/>.</summary>
+    /// <summary>A query for the summary of the state at a version. It returns a <see cref="StateHead"/>.</summary>
     public sealed record GetHead : IObjectQuery
     {
         /// <inheritdoc/>
@@ -22,7 +22,7 @@ internal static class StateMessages
         }
     }
 
-    /// <summary>The root of the state at a version; answers a <see cref="Model.Hashing.ContentHash"/>.</summary>
+    /// <summary>A query for the Merkle root of the state at a version. It returns a <see cref="Model.Hashing.ContentHash"/>.</summary>
     public sealed record GetRoot : IObjectQuery
     {
         /// <inheritdoc/>

@@ -11,18 +11,18 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Terms on which a part is taken: what is wanted of an object, and whose word is taken for it.</summary>
-/// <param name="Selections">The parts; several ranges of one object go together.</param>
-/// <param name="Trusted">Keys whose claims are believed, beside the node's own.</param>
+/// <summary>The options of a partial copy: which data to fetch, and whose snapshots to trust.</summary>
+/// <param name="Selections">The selections. One copy can hold several ranges of an object.</param>
+/// <param name="Trusted">The keys whose signed snapshots are accepted, in addition to the node's own key.</param>
 internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadOnlyList<KeyId> Trusted)
 {
-    /// <summary>Whether the whole object is to come after it, and take its place.</summary>
+    /// <summary>Whether the full copy is fetched afterwards and replaces the partial copy.</summary>
     public bool ThenWhole { get; init; }
 
-    /// <summary>The selections, as people say them.</summary>
+    /// <summary>The selections as text for users.</summary>
     public string Text => string.Join(", ", Selections);
 
-    /// <summary>Why this cannot be taken of an object of a type; null if it can.</summary>
+    /// <summary>Returns the reason why an object type does not support these selections, or null if it does.</summary>
     internal string? WhyNotOf(string typeId)
     {
         if (PartSelection.CollectionOf(typeId) is null) return $"a {Reject.Excerpt(typeId)} does not support partial sync: get a full copy";
@@ -31,38 +31,40 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
     }
 }
 
-/// <summary>State that a part stands on: a claim that was believed, and what was shown of the state.</summary>
+/// <summary>The base of a partial copy: a trusted signed snapshot, and the received ranges of its state.</summary>
 /// <param name="Create">The object's create entry.</param>
-/// <param name="Claim">The claim.</param>
-/// <param name="Ranges">What is here of the state.</param>
-/// <param name="At">When it was taken.</param>
-/// <param name="Holds">What that is, for people: another part may have been asked for since.</param>
+/// <param name="Claim">The signed snapshot.</param>
+/// <param name="Ranges">The locally held ranges of the state.</param>
+/// <param name="At">The time at which the snapshot was accepted.</param>
+/// <param name="Holds">The selections of this base, as text for users. A different selection may have been requested since.</param>
 internal sealed record PartBase(Entry Create, StateClaim Claim, IReadOnlyList<HeldRange> Ranges, DateTimeOffset At, string Holds)
 {
-    /// <summary>What is known of the object's rule set, as <see cref="Replica.KnownRules"/>.</summary>
+    /// <summary>The object's rule set as far as it is known. See <see cref="Replica.KnownRules"/>.</summary>
     public string? Rules { get; init; }
 }
 
-/// <summary>A part as it is kept in a journal: in its settings, since the journal keeps entries only with all that is below them.</summary>
-/// <remarks>Terms, base and each entry since are settings of their own. A new base is written before what it has made useless is taken away.</remarks>
+/// <summary>Stores a partial copy in the journal's settings, because the journal's log accepts an entry only together with its whole history.</summary>
+/// <remarks>
+/// The options, the base and each later entry are separate settings. A new base is written before the entries that it replaces are deleted.
+/// </remarks>
 internal sealed class StoredPart(IJournal journal, ContentHash id)
 {
     private int _next;
 
-    /// <summary>Told when something was stored that may name attachments.</summary>
+    /// <summary>Called with the object's id after data was stored that may refer to attachments.</summary>
     public Action<ContentHash>? MayName { get; set; }
 
-    /// <summary>The objects of which there are parts here.</summary>
+    /// <summary>Returns the ids of the objects that have a partial copy in the journal.</summary>
     public static IReadOnlyList<ContentHash> All(IJournal journal) => [.. journal.SettingsById(StoreKeys.Part).Select(part => part.Id)];
 
-    /// <summary>What was wanted; null if nothing is here.</summary>
+    /// <summary>The stored options of the partial copy; null if there is no such copy.</summary>
     public PartTerms? Terms
     {
         get => journal.TryGetSetting(StoreKeys.Part + id, out var text) ? ReadTerms(text.Span) : null;
         set => journal.PutSetting(StoreKeys.Part + id, value is null ? null : JsonText.Write(ToLiteral(value)));
     }
 
-    /// <summary>Reads base and entries; null if there is no base yet, or what is there is damaged.</summary>
+    /// <summary>Reads the base and the entries since. Returns null if the base is missing or damaged.</summary>
     public (PartBase Base, IReadOnlyList<(Entry Entry, bool IsOwn)> Since)? Read()
     {
         if (!journal.TryGetSetting(StoreKeys.PartBase + id, out var packed) || !TryUnpack(packed, out var found)) return null;
@@ -78,11 +80,11 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         return (found, since);
     }
 
-    /// <summary>The base without what it has of the state; null as <see cref="Read"/>.</summary>
+    /// <summary>The base without its ranges; null if the base is missing or damaged.</summary>
     public PartBase? Head =>
         journal.TryGetSetting(StoreKeys.PartBase + id, out var packed) && TryUnpack(packed, out var found, isHeadOnly: true) ? found : null;
 
-    /// <summary>Keeps an entry that stands on the base.</summary>
+    /// <summary>Stores an entry that follows the base.</summary>
     public void Add(Entry entry, bool isOwn)
     {
         var kept = new List<Literal> { entry.Payload, entry.Header.PrevEntryHashes.ToLiteral(), isOwn };
@@ -91,14 +93,14 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         Put(EntryPrefix + _next++.ToString("d10", CultureInfo.InvariantCulture), text, NamingMarks.AreCalledFor(text));
     }
 
-    /// <summary>Takes another base, on which the entries before it mean nothing.</summary>
+    /// <summary>Stores a new base, and deletes the entries that followed the previous base.</summary>
     public void Move(PartBase to)
     {
         Put(StoreKeys.PartBase + id, Pack(to), to.Ranges.Any(range => range.Items.Any(item => NamingMarks.AreCalledFor(item.Value.Span))));
         Forget(EntryPrefix);
     }
 
-    /// <summary>Forgets the part.</summary>
+    /// <summary>Deletes the partial copy.</summary>
     public void Drop()
     {
         journal.PutSetting(StoreKeys.Part + id, null);
@@ -190,7 +192,7 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
             ranges.Add(new(System.Text.Encoding.UTF8.GetString(name.Span), wanted, held, before, size));
         }
         if (Entry.First(payload, id) is not { } first) return false;
-        // Releases that knew one rule set alone have not said which; of types of ours it says nothing.
+        // Releases that supported only one rule set did not store its name. The rule set has no effect on this library's own types.
         string? rules = BinaryFields.TryTake(ref rest, out var known) ? System.Text.Encoding.UTF8.GetString(known.Span) : RuleSet.D3c0937.Name;
         if (rules.Length == 0 || isHeadOnly) rules = null;
         part = new(first, claim, ranges, DateTimeOffset.FromUnixTimeSeconds(seconds), System.Text.Encoding.UTF8.GetString(holds.Span)) { Rules = rules };
@@ -199,6 +201,6 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
 
     private string EntryPrefix => $"{StoreKeys.PartEntry}{id}/";
 
-    private const long SecondsMax = 253_402_300_799;   // the year 9999
-    private const int EntryBytesMax = 5 * Limits.PayloadBytesMax;   // a payload, and the longest header
+    private const long SecondsMax = 253_402_300_799;   // The end of the year 9999.
+    private const int EntryBytesMax = 5 * Limits.PayloadBytesMax;   // This is enough for a payload and the longest header.
 }

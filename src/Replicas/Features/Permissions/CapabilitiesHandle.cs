@@ -5,19 +5,21 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Handle of a capability object: identities, and the capabilities that they hold.</summary>
-/// <remarks>Every operation is signed by the node's identity. Errors: <see cref="HhsException"/> says which capability is missing.</remarks>
+/// <summary>A handle to a permissions object, which lists identities and the permissions (capabilities) that they hold.</summary>
+/// <remarks>The node's identity signs every operation. If that identity lacks a permission, the <see cref="HhsException"/> names the permission.</remarks>
 public sealed partial class CapabilitiesHandle(ObjectHandle handle)
 {
-    /// <summary>The object under it: its id, status, log.</summary>
+    /// <summary>The untyped handle, for features that all types share, such as status and log.</summary>
     public ObjectHandle Object => handle;
 
-    /// <summary>The id, which other objects name as their authority.</summary>
+    /// <summary>The id by which other objects refer to this permissions object.</summary>
     public ContentHash Id => handle.Id;
 
-    /// <summary>What an object is given to be governed by this: the capability that each operation needs.</summary>
-    /// <param name="operations">Operations of the type, such as <c>add</c>, or <c>all</c>. Any other is open to every known identity.</param>
-    /// <exception cref="InvalidOperationException">These are the capabilities of a space, which governs itself alone.</exception>
+    /// <summary>Returns the rules that put a new object under these permissions. They name the permission that each operation needs.</summary>
+    /// <param name="operations">
+    /// Pairs of an operation, such as <c>add</c> or <c>all</c>, and its permission. Every enrolled identity may use unlisted operations.
+    /// </param>
+    /// <exception cref="InvalidOperationException">These are the permissions of a space, which apply only to that space.</exception>
     public AuthorityRules Require(params IReadOnlyList<(string Operation, string Capability)> operations)
     {
         if (handle.TypeId == SpaceType.Id)
@@ -29,44 +31,49 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
         return new(Id.ToString(), required, [], RefAdvanceCreators: true);
     }
 
-    /// <summary>The same, where every write needs one capability.</summary>
+    /// <summary>Returns the rules for a new object in which every write needs the given permission.</summary>
     public AuthorityRules RequireAll(string capability) => Require((AuthorityRules.All, capability));
 
-    /// <summary>Makes an identity known; a creator may, and holders of the enroll capability.</summary>
+    /// <summary>Enrolls an identity. Only creators and holders of the enroll permission may do this.</summary>
     public Task<ContentHash> AddIdentityAsync(PublicKey key, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.AddIdentity(Given.NotNull(key)), cancel);
 
-    /// <summary>Makes a capability; creators only.</summary>
+    /// <summary>
+    /// Creates a permission. Only creators may do this. Holders of the permissions in <paramref name="managedBy"/> may grant and revoke it.
+    /// </summary>
     public Task<ContentHash> CreateCapabilityAsync(string name, params IReadOnlyList<string> managedBy) =>
         CreateCapabilityAsync(name, managedBy, CancellationToken.None);
 
-    /// <summary>The same, with a token that ends the wait.</summary>
+    /// <inheritdoc cref="CreateCapabilityAsync(string, IReadOnlyList{string})"/>
     public Task<ContentHash> CreateCapabilityAsync(string name, IReadOnlyList<string> managedBy, CancellationToken cancel) =>
         handle.ApplyAsync(new CapabilityMessages.CreateCap(Given.NotNull(name), Given.Items(managedBy)), cancel);
 
-    /// <summary>Takes a capability away from everybody; creators only.</summary>
+    /// <summary>Deletes a permission, which revokes it from all holders. Only creators may do this.</summary>
     public Task<ContentHash> DeleteCapabilityAsync(string name, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.DeleteCap(Given.NotNull(name)), cancel);
 
-    /// <summary>Gives a capability to an identity that is known. Its writes from a time of revocation count if they arrive afterwards.</summary>
+    /// <summary>
+    /// Grants a permission to an enrolled identity. Writes that the identity made while the permission was revoked take effect if they
+    /// arrive after the grant.
+    /// </summary>
     public Task<ContentHash> GrantAsync(KeyId to, string capability, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.Grant(to, Given.NotNull(capability)), cancel);
 
-    /// <summary>Takes a capability from an identity; what it did before stands, what it does concurrently does not.</summary>
-    /// <exception cref="HhsException">The key is a creator's, who holds every capability for ever, or is not enrolled here.</exception>
+    /// <summary>Revokes a permission from an identity. The identity's earlier writes remain, but writes concurrent with the revocation are ignored.</summary>
+    /// <exception cref="HhsException">The key is not enrolled, or belongs to a creator. Creators always hold every permission.</exception>
     public Task<ContentHash> RevokeAsync(KeyId from, string capability, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.RevokeKnown(from, Given.NotNull(capability)), cancel);
 
-    /// <summary>Whether an identity holds a capability, as known here.</summary>
+    /// <summary>Returns whether an identity holds a permission, according to the local copy.</summary>
     public Task<bool> HasAsync(KeyId who, string capability, CancellationToken cancel = default) =>
         handle.AskAsync<bool>(new CapabilityMessages.HasCapability(who, Given.NotNull(capability)), null, cancel);
 
-    /// <summary>Waits until something of the object is here: at once for all but a followed one.</summary>
-    /// <param name="cancel">Ends the wait; the object stays followed.</param>
-    /// <exception cref="HhsException">The object is no capability object.</exception>
+    /// <summary>Waits until the object's first entry has arrived. It completes at once if the object was stored locally when you opened it.</summary>
+    /// <param name="cancel">Cancels the wait. The node still fetches the object.</param>
+    /// <exception cref="HhsException">The object is not a permissions object.</exception>
     public Task WhenHereAsync(CancellationToken cancel = default) => handle.WhenHereAsync(cancel);
 
-    /// <summary>Who is known and who holds what, as known here.</summary>
+    /// <summary>Returns the creators, the enrolled identities, and the holders of each permission, according to the local copy.</summary>
     public Task<CapabilityContents> ContentsAsync(CancellationToken cancel = default) =>
         handle.AskAsync<CapabilityContents>(new CapabilityMessages.Contents(), null, cancel);
 }

@@ -8,43 +8,45 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a capability object, and for the objects that it governs.</summary>
+/// <summary>Commands and queries for a permissions object, and for the objects that it governs.</summary>
 public static class CapabilityMessages
 {
-    /// <summary>Makes an identity known by its key.</summary>
+    /// <summary>Enrolls an identity by its public key.</summary>
     public sealed record AddIdentity(PublicKey Key) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) => CapabilityPayloads.AddIdentity(Key);
     }
 
-    /// <summary>Makes a capability; its managers are capabilities whose holders may grant and revoke it, or <c>creator</c>.</summary>
+    /// <summary>Creates a permission. <c>ManagedBy</c> lists the permissions whose holders may grant and revoke it, or <c>creator</c>.</summary>
     public sealed record CreateCap(string CapName, IReadOnlyList<string> ManagedBy) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) => CapabilityPayloads.CreateCap(CapName, ManagedBy);
     }
 
-    /// <summary>Takes a capability away from everybody, and from existence.</summary>
+    /// <summary>Deletes a permission, which revokes it from all holders.</summary>
     public sealed record DeleteCap(string CapName) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) =>
             CapabilityPayloads.DeleteCap(CapName, OriginsIfOurs(caps, at, CapName));
     }
 
-    /// <summary>Gives a capability to an identity.</summary>
+    /// <summary>Grants a permission to an identity.</summary>
     public sealed record Grant(KeyId Grantee, string CapName) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) =>
             CapabilityPayloads.Grant(Grantee.ToString(), CapName, caps.View(at).SurvivingOrigins(CapName));
     }
 
-    /// <summary>Takes a capability from an identity, also where it was given concurrently.</summary>
+    /// <summary>Revokes a permission from an identity. The revocation also wins over concurrent grants.</summary>
     public sealed record Revoke(KeyId Grantee, string CapName) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) =>
             CapabilityPayloads.Revoke(Grantee.ToString(), CapName, OriginsIfOurs(caps, at, CapName));
     }
 
-    /// <summary>A <see cref="Revoke"/> that somebody has asked for. The log takes one of any key, also where it takes nothing: that is refused here.</summary>
+    /// <summary>
+    /// A <see cref="Revoke"/> for user requests. It refuses creators and unknown keys, for which the log would accept a revocation without effect.
+    /// </summary>
     internal sealed record RevokeKnown(KeyId Grantee, string CapName) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -59,7 +61,7 @@ public static class CapabilityMessages
         }
     }
 
-    /// <summary>Makes the capability object's present state, as known here, count for the object that is told this.</summary>
+    /// <summary>Applies the latest locally known state of the permissions object to the object that receives this command.</summary>
     public sealed record AdvanceReference : IObjectCommand
     {
         /// <inheritdoc/>
@@ -83,7 +85,7 @@ public static class CapabilityMessages
         }
     }
 
-    /// <summary>Whether an identity holds a capability; answers <see cref="bool"/>.</summary>
+    /// <summary>A query for whether an identity holds a permission. It returns a <see cref="bool"/>.</summary>
     public sealed record HasCapability(KeyId KeyId, string CapName) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -91,7 +93,7 @@ public static class CapabilityMessages
             AsCapabilities(target, out var why) is { } caps ? caps.View(at).HasCapability(KeyId.ToString(), CapName) : why;
     }
 
-    /// <summary>Who holds what; answers <see cref="CapabilityContents"/>.</summary>
+    /// <summary>A query for all identities and permissions. It returns <see cref="CapabilityContents"/>.</summary>
     public sealed record Contents : IObjectQuery
     {
         /// <inheritdoc/>
@@ -105,7 +107,7 @@ public static class CapabilityMessages
         }
     }
 
-    /// <summary>An operation on a capability object, or on that of a space, signed by the node's identity.</summary>
+    /// <summary>An operation on a permissions object, or on the permissions of a space. The node's identity signs it.</summary>
     public abstract record Command : IObjectCommand
     {
         /// <inheritdoc/>
@@ -133,8 +135,8 @@ public static class CapabilityMessages
     }
 }
 
-/// <summary>A capability: its managers, and the key ids of those who were granted it and hold it.</summary>
+/// <summary>A permission, with the permissions that manage it and the key ids that currently hold it by a grant.</summary>
 public sealed record CapabilityHolders(string CapName, IReadOnlyList<string> ManagedBy, IReadOnlyList<string> Holders);
 
-/// <summary>Contents of a capability object: creators and enrolled identities by key id, and the capabilities.</summary>
+/// <summary>The contents of a permissions object: the key ids of its creators and enrolled identities, and its permissions.</summary>
 public sealed record CapabilityContents(IReadOnlyList<string> Creators, IReadOnlyList<string> Identities, IReadOnlyList<CapabilityHolders> Capabilities);

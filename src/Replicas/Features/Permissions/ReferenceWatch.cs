@@ -4,18 +4,20 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Watch for references to attachments in one object's new entries: marks the object before they are stored, and tells afterwards.</summary>
+/// <summary>
+/// Detects references to attachments in an object's new entries. It marks the object before the entries are stored, and notifies the host afterwards.
+/// </summary>
 /// <param name="local">The object.</param>
-/// <param name="setup">Its surroundings.</param>
+/// <param name="setup">The services that the host provides.</param>
 internal sealed class ReferenceWatch(LocalObject local, ReplicaSetup setup)
 {
-    private int _seen = local.Replica.Log.Count;   // entries
-    private int _decrypted;   // mentions in a private object
-    private int? _tellAt;   // count of durable entries
+    private int _seen = local.Replica.Log.Count;   // The number of entries that have been checked.
+    private int _decrypted;   // The number of attachment references decrypted so far in a private object.
+    private int? _tellAt;   // The host is notified until this many entries are durable.
     private bool? _isMember;
     private bool _isMarked;
 
-    /// <summary>Entries are admitted, and about to go to the journal.</summary>
+    /// <summary>Checks the newly admitted entries. Call it before they are written to the journal.</summary>
     public void Admitted()
     {
         int count = local.Replica.Log.Count, news = count - _seen;
@@ -25,8 +27,8 @@ internal sealed class ReferenceWatch(LocalObject local, ReplicaSetup setup)
         Mark();
     }
 
-    /// <summary>Entries are durable.</summary>
-    /// <param name="isMember">Whether this device is known to have come into the object, if that is private.</param>
+    /// <summary>Notifies the host of any references that were found. Call it after entries have become durable.</summary>
+    /// <param name="isMember">For a private object, whether this device is known to be a member.</param>
     public void Stored(bool isMember)
     {
         if (isMember && _isMember != true)
@@ -45,7 +47,8 @@ internal sealed class ReferenceWatch(LocalObject local, ReplicaSetup setup)
         if (local.Replica.Object is AttachmentObject) return false;
         if (local.Replica.Object is SealedObject)
         {
-            // A relay would ask its store each time. A short command does no upkeep, so Stored never hears that it has come in.
+            // Cache the membership, because a relay would otherwise query its store for each entry.
+            // A short-lived command checks again: it does no member maintenance, so it is never notified that it has joined.
             if (_isMember is null || (setup.IsAlone && _isMember == false)) _isMember = local.IsTended;
             return _isMember.Value && HasDecryptedMore();
         }
@@ -54,7 +57,7 @@ internal sealed class ReferenceWatch(LocalObject local, ReplicaSetup setup)
         return false;
     }
 
-    // Also entries that were here before, and whose key has come now.
+    // This also counts references in older entries whose key has only just arrived.
     private bool HasDecryptedMore()
     {
         int before = _decrypted;
@@ -67,11 +70,12 @@ internal sealed class ReferenceWatch(LocalObject local, ReplicaSetup setup)
         try
         {
             if (!_isMarked) NamingMarks.Set(local.Journal, local.Replica.Id);
-            _isMarked = local.Durable.Count > 0;   // until the object is stored, the keeper takes its mark for that of a dropped one
+            // Until the object is stored, the attachment manager treats its mark as that of a dropped object, so the mark must be set again.
+            _isMarked = local.Durable.Count > 0;
         }
         catch (JournalException)
         {
-            // The entries will be refused, too. Otherwise it is tried again when they are stored, and by the keeper.
+            // The store will probably refuse the entries too. If not, the mark is retried after they are stored, and by the attachment manager.
         }
     }
 }

@@ -2,18 +2,18 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Host of the <see cref="PresenceMachine"/> that handles speak to.</summary>
+/// <summary>The node or peer that runs the <see cref="PresenceMachine"/> for handles.</summary>
 internal interface IPresenceHost
 {
-    /// <summary>The name that the host's settings give; null for none.</summary>
+    /// <summary>The name from the host's settings; null if none is set.</summary>
     string? OwnName { get; }
 
-    /// <summary>Each of these ends all watching.</summary>
+    /// <summary>The tokens that end all presence subscriptions when any one of them is cancelled.</summary>
     CancellationToken[] PresenceEnds { get; }
 
-    /// <summary>Throws where there is no presence, or no more.</summary>
+    /// <summary>Throws if the host does not support presence, or has stopped.</summary>
     void RequirePresence();
 
-    /// <summary>Passes a request on, after all earlier ones. Never throws: a host that has stopped drops it.</summary>
+    /// <summary>Queues a request after all earlier requests. It never throws: a stopped host drops the request.</summary>
     void Tell(PresenceRequest request);
 }

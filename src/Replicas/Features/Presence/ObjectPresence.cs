@@ -7,8 +7,10 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Presence of an object: who has it open now, and what they say, such as a name or a cursor. Nothing of it is stored.</summary>
-/// <remarks>In a private object only members read it. Source: docs/presence.md.</remarks>
+/// <summary>
+/// The presence of an object: the people who have it open now, and the values that they share, such as a name or a cursor. Nothing is stored.
+/// </summary>
+/// <remarks>In a private object, only members can read presence. Source: docs/presence.md.</remarks>
 public sealed class ObjectPresence
 {
     private readonly ObjectHandle _object;
@@ -17,23 +19,25 @@ public sealed class ObjectPresence
     private readonly PresenceKeyTracker _keyTracker;
     private readonly Lock _lock = new();
     private Literal.Map? _value;
-    private long _asked, _told;   // calls that set a value, by number
+    private long _asked, _told;   // The sequence numbers of the latest call and of the latest call that was sent to the host.
     private CancellationTokenSource? _following;
 
     internal ObjectPresence(ObjectHandle handle, PresenceSession speaker) =>
         (_object, _host, _speaker, _keyTracker) = (handle, handle.Host, speaker, new PresenceKeyTracker(handle));
 
-    /// <summary>Shows you to the others with these fields, and those that you have set before. The first call adds the node's name.</summary>
-    /// <remarks>Call it as often as you like: the node sends the latest value, ten times a second at most. A followed object has to come first.</remarks>
-    /// <param name="fields">The fields; null takes you away. Without that, you are shown until the node stops.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">All fields together have more than 1,024 bytes of JSON, or the node is part of a cluster.</exception>
+    /// <summary>Publishes your presence with these fields, merged with the fields that you set before. The first call also adds the node's name.</summary>
+    /// <remarks>
+    /// You can call it at any rate: the node sends the latest value at most ten times a second. If the object has not arrived yet, the call waits for it.
+    /// </remarks>
+    /// <param name="fields">The fields to set, or null to leave. Unless you leave, you stay visible until the node stops.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The fields exceed 1,024 bytes of JSON in total, or the node is part of a cluster.</exception>
     public Task SetAsync(Literal.Map? fields, CancellationToken cancel = default) =>
         ChangeAsync(before => fields is null ? null : Merged(before ?? Named, fields), cancel);
 
-    /// <summary>Takes one field out of what you show.</summary>
-    /// <param name="field">Its name.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Removes one field from your presence.</summary>
+    /// <param name="field">The name of the field.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The node is part of a cluster.</exception>
     public Task RemoveAsync(string field, CancellationToken cancel = default)
     {
@@ -41,9 +45,9 @@ public sealed class ObjectPresence
         return ChangeAsync(before => before?.Without(field), cancel);
     }
 
-    /// <summary>The people who are there now, and again after each change, until cancelled. A reader that lags gets the latest list.</summary>
-    /// <remarks>Watching does not show you. The people are in the order of their coming.</remarks>
-    /// <param name="cancel">Ends it.</param>
+    /// <summary>Streams the list of present people: once now, and after each change until cancelled. A slow reader gets only the latest list.</summary>
+    /// <remarks>Watching does not make you visible to other people. The list is in order of arrival.</remarks>
+    /// <param name="cancel">Ends the stream.</param>
     /// <exception cref="HhsException">The node is part of a cluster.</exception>
     public async IAsyncEnumerable<IReadOnlyList<PresentPerson>> ChangesAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
@@ -73,7 +77,7 @@ public sealed class ObjectPresence
         }
     }
 
-    /// <summary>Shows the value that follows from the one before; null for none.</summary>
+    /// <summary>Publishes the value that the function computes from the previous value. Null means not present.</summary>
     internal async Task ChangeAsync(Func<Literal.Map?, Literal.Map?> change, CancellationToken cancel)
     {
         _host.RequirePresence();
@@ -90,11 +94,11 @@ public sealed class ObjectPresence
             }
             (_value, number) = (Checked(value), ++_asked);
         }
-        // Asked for after the value was set: whoever was removed before this call does not get it.
+        // Read the keys after setting the value, so that a member who was removed before this call cannot decrypt it.
         var keys = await _keyTracker.KeysAsync(cancel).ConfigureAwait(false);
         lock (_lock)
         {
-            if (number < _told) return;   // a later call has overtaken this one
+            if (number < _told) return;   // A later call has already been sent.
             _told = number;
             _host.Tell(new PresenceRequest.Say(_object.Root, _speaker, value, keys));
             if (keys is null || _following is not null) return;
@@ -103,7 +107,7 @@ public sealed class ObjectPresence
         }
     }
 
-    /// <summary>Takes the session away. Never throws.</summary>
+    /// <summary>Removes this session from the presence. It never throws.</summary>
     internal void Leave()
     {
         lock (_lock)
@@ -124,7 +128,7 @@ public sealed class ObjectPresence
         return value;
     }
 
-    // As the others will read it.
+    // Validates the value with the same limits and parser that the receivers use.
     private static Literal.Map Checked(Literal.Map value)
     {
         byte[] json = JsonText.Write(value);

@@ -10,7 +10,7 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
 {
     private bool? _isPrivate;
 
-    // Null for an open object. Nothing is said before it is known which kind it is.
+    // Returns the current keys, or null if the object is not private. It first waits for the object, so nothing is sent unencrypted by mistake.
     public async Task<PresenceKeys?> KeysAsync(CancellationToken cancel)
     {
         if (_isPrivate is null)
@@ -23,7 +23,8 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
         return await handle.RootHandle.AskAsync<PresenceKeys>(new PresenceMessages.GetKeys(), null, cancel).ConfigureAwait(false);
     }
 
-    // Any entry can bring a new key, or remove a member. Only a speaker hands out keys: watching writes nothing.
+    // Refreshes the keys after each entry, because any entry can add a key or remove a member.
+    // Only a session that publishes presence distributes keys, so that watching never writes.
     public async Task FollowKeysAsync(bool isSpeaker, Action<Exception> failed, CancellationToken cancel)
     {
         var (news, root) = (new ObjectMessages.Something(), handle.RootHandle);
@@ -38,14 +39,14 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
                     await foreach (object _ in changes.ConfigureAwait(false)) await RekeyAsync().ConfigureAwait(false);
                     return;
                 }
-                catch (HhsException)   // the object starts anew, or was dropped: then the next question fails, too
+                catch (HhsException)   // The object is restarting or was dropped. If it was dropped, the next query fails too.
                 {
                     await Task.Delay(SubscribeAgainAfter, cancel).ConfigureAwait(false);
                     await RekeyAsync().ConfigureAwait(false);
                 }
             }
         }
-        catch (Exception failure)   // nobody awaits this
+        catch (Exception failure)   // No caller awaits this task, so report the error through the callback.
         {
             if (!cancel.IsCancellationRequested) failed(failure);
         }

@@ -5,16 +5,18 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions that presence asks of a private object.</summary>
+/// <summary>Queries that presence sends to a private object.</summary>
 internal static class PresenceMessages
 {
-    /// <summary>The keys as they are now; answers <see cref="PresenceKeys"/>. It leaves no process: clusters have no presence.</summary>
+    /// <summary>A query for the current <see cref="PresenceKeys"/>. It never leaves the process, because clusters do not support presence.</summary>
     public sealed record GetKeys : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => Of(null);
 
-        /// <summary>The answer of a device. Its number orders it also where the object has been loaded anew meanwhile.</summary>
+        /// <summary>
+        /// Returns this device's keys with a process-wide sequence number, which orders results even if the object was reloaded between them.
+        /// </summary>
         public static PresenceKeys Of(MemberSide? members) => (members?.KeysOfPresence() ?? new([])) with { Number = Interlocked.Increment(ref _answers) };
 
         private static long _answers;

@@ -2,12 +2,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Somebody who has an object open now.</summary>
-/// <param name="Session">32 hexadecimal digits, different for each page or handle.</param>
-/// <param name="IsMe">Whether it is the handle that was asked.</param>
-/// <param name="Value">What the person says. Nothing of it is checked, and it proves nothing.</param>
+/// <summary>A person who has an object open now.</summary>
+/// <param name="Session">The session id: 32 hexadecimal digits, different for each page or handle.</param>
+/// <param name="IsMe">Whether the session belongs to the handle that you are watching through.</param>
+/// <param name="Value">The fields that the person shares. They are neither validated nor authenticated.</param>
 public sealed record PresentPerson(string Session, bool IsMe, Literal.Map Value)
 {
-    /// <summary>The field <c>name</c>; null if that is no text.</summary>
+    /// <summary>The field <c>name</c>; null if it is missing or not a string.</summary>
     public string? Name => Value.Text("name");
 }

@@ -13,12 +13,12 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands and questions of SQL tables that take edits. Source: docs/tables.md.</summary>
+/// <summary>Commands and queries for editable SQL tables. Source: docs/tables.md.</summary>
 internal static class TableMessages
 {
-    /// <summary>The entries since a version whose writers have named them; answers <see cref="Names"/>.</summary>
-    /// <remarks>A name is a nonce with a point in it. Random nonces have none, but a writer's name in a stamp can.</remarks>
-    /// <param name="Version">The version; the empty one for all entries.</param>
+    /// <summary>A query for the entries since a version that their writers have named. It returns <see cref="Names"/>.</summary>
+    /// <remarks>A name is a nonce that contains a dot. Random nonces have no dot. A stamp can have a dot in its writer name, so stamps are skipped.</remarks>
+    /// <param name="Version">The version to start after; the empty version for all entries.</param>
     public sealed record NamedSince(Position Version) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -38,14 +38,14 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>Named entries.</summary>
-    /// <param name="Entries">Each comes after its predecessors. Null while one of them is on its way to the store: ask again.</param>
-    /// <param name="At">The version up to which they are all.</param>
+    /// <summary>The result of <see cref="NamedSince"/>.</summary>
+    /// <param name="Entries">The named entries, each after its predecessors. Null if a named entry is not durable yet, in which case you query again.</param>
+    /// <param name="At">The version up to which the list is complete.</param>
     public sealed record Names(IReadOnlyList<(string Name, ContentHash Entry)>? Entries, Position At);
 
-    /// <summary>An operation that is refused if one of those that follow it would be. So all of them are written, or none.</summary>
-    /// <param name="Command">The operation.</param>
-    /// <param name="Following">The others. Each of them is possible without it, too.</param>
+    /// <summary>The first operation of a batch. It is refused if any following operation would be refused, so all operations are written or none.</summary>
+    /// <param name="Command">The first operation.</param>
+    /// <param name="Following">The following operations. Each must also be valid without the first operation.</param>
     public sealed record Leading(IObjectCommand Command, IReadOnlyList<IObjectCommand> Following) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -67,12 +67,14 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>Items of a map without their properties, which can be hundreds; answers a list of those that are there, or were.</summary>
+    /// <summary>
+    /// A query for map items without their properties, which can number hundreds. It returns a list of the items that exist or once existed.
+    /// </summary>
     public sealed record FindBare(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            MapItems.At(target, at);   // a write looks there for the spellings of properties
+            MapItems.At(target, at);   // Build the item index now, because a write uses it to find the spellings of properties.
             var view = target.View(at);
             return (IReadOnlyList<StoredItem>)[.. from key in Keys
                 let fields = ItemFields.Of(target, view, key)
@@ -81,8 +83,8 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>The lasting names of a sequence's items, in their order; answers a list of <see cref="string"/>.</summary>
-    /// <param name="Member">The member, where the object is a space.</param>
+    /// <summary>A query for the stable ids of a list's items, in list order. It returns a list of <see cref="string"/>.</summary>
+    /// <param name="Member">The id of the list member if the object is a space.</param>
     public sealed record GetItemNames(ContentHash? Member) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -94,7 +96,7 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>Items of a sequence by their lasting names; answers a list of name, index and item, of those that are there.</summary>
+    /// <summary>A query for list items by their stable ids. It returns the id, index and value of each item that exists.</summary>
     public sealed record FindItems(IReadOnlyList<string> Wanted) : ObjectQuery<ReplicatedSequence>
     {
         internal override object AnswerFor(ReplicatedSequence target, DagVersion at)
@@ -107,10 +109,10 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>Inserts items into a sequence, or moves one.</summary>
-    /// <param name="Items">The items; none to move <paramref name="Old"/>.</param>
-    /// <param name="Old">The lasting name of the item that they replace. It counts as gone, and another operation deletes it.</param>
-    /// <param name="Index">Their index, past the end for the end; null for that of the old item.</param>
+    /// <summary>Inserts items into a list, or moves one item.</summary>
+    /// <param name="Items">The items to insert; empty to move <paramref name="Old"/>.</param>
+    /// <param name="Old">The stable id of the item to replace. The index ignores that item, and a separate operation deletes it.</param>
+    /// <param name="Index">The target index, where any index past the end appends; null for the index of the old item.</param>
     public sealed record PlaceItems(IReadOnlyList<Literal> Items, string? Old, int? Index) : ObjectCommand<ReplicatedSequence>
     {
         internal override Literal.Map PayloadFor(ReplicatedSequence target, DagVersion at)
@@ -122,7 +124,7 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>The operations that take keys out of a list's order; answers a list of key and payload, of those that are in it.</summary>
+    /// <summary>A query for the operations that remove keys from a list's order. It returns a key and a payload for each key that is in the order.</summary>
     public sealed record PlanForget(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -136,13 +138,15 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>Elements of any set by the hashes of their canonical texts; answers a list of <see cref="Literal"/>, of those that are there.</summary>
+    /// <summary>
+    /// A query for the elements of any set by the hashes of their canonical JSON. It returns a list of <see cref="Literal"/> with the elements that exist.
+    /// </summary>
     public sealed record FindElements(IReadOnlyList<ContentHash> Hashes) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            // Sets of newer originals know some elements by other hashes, and sets of other types by none.
+            // Sets of newer TypeScript releases hash some elements differently, and other set types have no hash index. Both kinds are scanned below.
             if (ReplicatedSet.In(target)?.View(at) is { } view && target.Scope.Rules.Spelling != Spelling.Rfc8785)
                 return (IReadOnlyList<Literal>)[.. Hashes.Where(view.HasByHash).Select(view.ElementOf).OfType<Literal>()];
             var wanted = Hashes.ToHashSet();
@@ -153,7 +157,7 @@ internal static class TableMessages
 
     private static int IndexOf(SequenceView view, string? name) => ElementId.TryParse(name, out var id) && view.TryIndexOf(id, out int index) ? index : -1;
 
-    /// <summary>Refusal of a version that the store lacks.</summary>
+    /// <summary>The error for a version that the store does not have.</summary>
     public static readonly Reject StoreIsOlder = new(RejectCode.Declined, "the store is older than this table: it waits until peers bring the entries");
 
     private static readonly Reject TooLong = new(RejectCode.OverLimit, $"an operation has at most {Limits.PayloadBytesMax:N0} bytes");

@@ -7,22 +7,26 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Equality of values that have several spellings: the decimals 0 and 0.00, or one moment in two time zones.</summary>
+/// <summary>Compares values that have several representations, such as the decimals 0 and 0.00, or one instant in two time zones.</summary>
 /// <remarks>
-/// Replicas compare the literals of a condition exactly. So the writer puts the stored spelling into the condition, where that is the wanted value.
-/// A pattern tells where such values are, since the texts "1.10" and "1.1" differ: it is the literal with a mark in the place of each.
+/// Replicas compare the literals of a condition exactly.
+/// So if the stored value equals the expected value, the writer puts the stored representation into the condition.
+/// A pattern locates such values, because as strings "1.10" and "1.1" must still differ.
+/// The pattern is the literal with a marker in place of each such value.
 /// </remarks>
 internal static class EqualValues
 {
-    /// <summary>The condition, compared by value where the pattern has marks. Without a pattern it stays as it is.</summary>
+    /// <summary>
+    /// Returns the condition, annotated to compare by value wherever the pattern has a marker. Without a pattern, the condition is unchanged.
+    /// </summary>
     public static Requirement Note(Requirement condition, Literal? pattern) =>
         pattern is null ? condition : condition with { ByValue = new(Literal.Map.Of(("condition", condition.Literal), ("pattern", pattern))) };
 
-    /// <summary>The condition for an entry, with values spelled as the space has them.</summary>
+    /// <summary>Returns the condition to write into an entry, with equal values in the representation that the space stores.</summary>
     public static Literal Spelled(Requirement requirement, Settlement now) =>
         requirement.ByValue is { } notes ? Spelled(requirement.Literal, [.. notes.Items.ToArray().Cast<Literal.Map>()], now) : requirement.Literal;
 
-    /// <summary>Whether two literals are the same value, by the pattern of the first.</summary>
+    /// <summary>Returns whether two literals have the same value, according to the pattern of the first literal.</summary>
     public static bool Are(Literal wanted, Literal? pattern, Literal? stored)
     {
         if (wanted.Equals(stored)) return true;
@@ -73,9 +77,9 @@ internal static class EqualValues
 
     private static string SpelledIn(Literal value) => value is Literal.String text ? text.Value : value.ToString();
 
-    /// <summary>Mark of a <see cref="decimal"/> in a pattern.</summary>
+    /// <summary>The marker for a <see cref="decimal"/> in a pattern.</summary>
     public const string NumberMark = "number";
 
-    /// <summary>Mark of a <see cref="DateTimeOffset"/> in a pattern.</summary>
+    /// <summary>The marker for a <see cref="DateTimeOffset"/> in a pattern.</summary>
     public const string MomentMark = "moment";
 }

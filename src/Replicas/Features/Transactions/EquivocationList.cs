@@ -13,7 +13,7 @@ public sealed class EquivocationList : ReadOnlyCollection<(ContentHash One, Cont
     {
     }
 
-    /// <summary>The JSON form of the list. It is public for generated JSON code.</summary>
+    /// <summary>The JSON converter of the list. It is public only so that source-generated JSON code can use it.</summary>
     [EditorBrowsable(Never)] public sealed class Converter : FormConverter<EquivocationList>
     {
         /// <inheritdoc/>

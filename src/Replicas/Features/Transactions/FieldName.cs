@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>The name of a record's field; numbers are names in decimal, so that seat 12 is the field <c>12</c>.</summary>
+/// <summary>The name of a record's field. A number converts to its decimal text, so seat 12 is the field <c>12</c>.</summary>
 public readonly record struct FieldName(string Text)
 {
-    /// <summary>The name.</summary>
-    /// <exception cref="ArgumentNullException">It is null.</exception>
+    /// <summary>The name as text.</summary>
+    /// <exception cref="ArgumentNullException">The name is null.</exception>
     public string Text { get; init; } = Text ?? throw new ArgumentNullException(nameof(Text));
 
-    /// <summary>A text is a name as it is.</summary>
+    /// <summary>Converts a string to a field name.</summary>
     public static implicit operator FieldName(string text) => new(text);
 
-    /// <summary>A number is a name in decimal.</summary>
+    /// <summary>Converts a number to a field name in decimal notation.</summary>
     public static implicit operator FieldName(long number) => new(number.ToString(CultureInfo.InvariantCulture));
 
     /// <inheritdoc/>

@@ -15,85 +15,85 @@ namespace Hhs.Actors.Spaces;
 /// <summary>A counter in a space.</summary>
 public sealed record CounterMember(ContentHash Id, string Name) : SpaceMember(Id, Name, CounterType.Id)
 {
-    /// <summary>The total is no less.</summary>
+    /// <summary>Returns the condition that the total is at least the given value.</summary>
     public Requirement AtLeast(BigInteger least) => Condition("atLeast", least.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The total is no more.</summary>
+    /// <summary>Returns the condition that the total is at most the given value.</summary>
     public Requirement AtMost(BigInteger most) => Condition("atMost", most.ToString(CultureInfo.InvariantCulture));
 }
 
 /// <summary>A grow-only set in a space.</summary>
 public sealed record GrowSetMember(ContentHash Id, string Name) : SpaceMember(Id, Name, GrowSetType.Id)
 {
-    /// <summary>The element is in it.</summary>
+    /// <summary>Returns the condition that the set contains the element.</summary>
     public Requirement Has(Literal element) => Condition("has", element);
 
-    /// <summary>The element is not in it.</summary>
+    /// <summary>Returns the condition that the set does not contain the element.</summary>
     public Requirement Lacks(Literal element) => Condition("lacks", element);
 }
 
 /// <summary>A list in a space.</summary>
 public sealed record ListMember(ContentHash Id, string Name) : SpaceMember(Id, Name, SequenceType.Id)
 {
-    /// <summary>The number of items is within bounds.</summary>
+    /// <summary>Returns the condition that the number of items is within the given bounds.</summary>
     public Requirement Length(int min, int max) => Condition("length", Literal.Map.Of(("min", min), ("max", max)));
 
-    /// <summary>The item at an index.</summary>
+    /// <summary>Returns the condition that the item at an index equals the value.</summary>
     public Requirement ElementAt(int index, Literal value) => Condition("elementAt", Literal.Map.Of(("index", index), ("value", value)));
 }
 
 /// <summary>A log in a space.</summary>
 public sealed record LogMember(ContentHash Id, string Name) : SpaceMember(Id, Name, LogType.Id)
 {
-    /// <summary>The number of records is within bounds.</summary>
+    /// <summary>Returns the condition that the number of records is within the given bounds.</summary>
     public Requirement Length(int min, int max) => Condition("length", Literal.Map.Of(("min", min), ("max", max)));
 }
 
-/// <summary>A record in a space. Its fields do well as seats, slots or names, of which each is taken once.</summary>
+/// <summary>A record in a space. Its fields suit things that only one person can claim, such as seats, time slots or user names.</summary>
 public sealed record RecordMember(ContentHash Id, string Name) : SpaceMember(Id, Name, RecordType.Id)
 {
-    /// <summary>The field holds this.</summary>
+    /// <summary>Returns the condition that the field equals the value.</summary>
     public Requirement Is(FieldName field, Literal value) => Condition("equals", Literal.Map.Of((field.Text, value)));
 
-    /// <summary>The field holds something.</summary>
+    /// <summary>Returns the condition that the field has a value.</summary>
     public Requirement IsPresent(FieldName field) => Condition("present", field.Text);
 
-    /// <summary>The field holds nothing.</summary>
+    /// <summary>Returns the condition that the field has no value.</summary>
     public Requirement IsAbsent(FieldName field) => Condition("absent", field.Text);
 
-    /// <summary>The field holds nothing: <see cref="IsAbsent"/>, of a seat.</summary>
+    /// <summary>Returns the condition that the field has no value. It is an alias of <see cref="IsAbsent"/> that reads better for seats.</summary>
     public Requirement IsFree(FieldName field) => IsAbsent(field);
 }
 
 /// <summary>A register in a space.</summary>
 public sealed record RegisterMember(ContentHash Id, string Name) : SpaceMember(Id, Name, RegisterType.Id)
 {
-    /// <summary>It holds this.</summary>
+    /// <summary>Returns the condition that the register equals the value.</summary>
     public Requirement Is(Literal value) => Condition("equals", value);
 
-    /// <summary>It holds something.</summary>
+    /// <summary>Returns the condition that the register has a value.</summary>
     public Requirement IsPresent() => Condition("present", true);
 
-    /// <summary>It holds nothing.</summary>
+    /// <summary>Returns the condition that the register has no value.</summary>
     public Requirement IsAbsent() => Condition("absent", true);
 }
 
 /// <summary>A set in a space.</summary>
 public sealed record SetMember(ContentHash Id, string Name) : SpaceMember(Id, Name, SetType.Id)
 {
-    /// <summary>The element is in it.</summary>
+    /// <summary>Returns the condition that the set contains the element.</summary>
     public Requirement Has(Literal element) => Condition("has", element);
 
-    /// <summary>The element is not in it.</summary>
+    /// <summary>Returns the condition that the set does not contain the element.</summary>
     public Requirement Lacks(Literal element) => Condition("lacks", element);
 }
 
 /// <summary>A text in a space.</summary>
 public sealed record TextMember(ContentHash Id, string Name) : SpaceMember(Id, Name, TextType.Id)
 {
-    /// <summary>The number of UTF-16 units is within bounds.</summary>
+    /// <summary>Returns the condition that the length, in UTF-16 code units, is within the given bounds.</summary>
     public Requirement Length(int min, int max) => Condition("length", Literal.Map.Of(("min", min), ("max", max)));
 
-    /// <summary>The text goes on with this at an index.</summary>
+    /// <summary>Returns the condition that the given text appears at an index.</summary>
     public Requirement GoesOn(int index, string text) => Condition("elementAt", Literal.Map.Of(("index", index), ("value", text)));
 }

@@ -6,19 +6,21 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Counters that a transaction names before the space has them. They are added at 0, and then their ids replace their names.</summary>
+/// <summary>Resolves counters that a transaction uses by name before they exist. It adds them with a total of 0, and replaces their names with ids.</summary>
 internal static class NamedCounters
 {
     public static Requirement Condition(string name, string kind, Literal argument) => new(Literal.Map.Of((Field, name), (kind, argument)));
 
     public static SpaceOperation Operation(string name, Literal.Map payload) => new(default, new OnCounter(name, payload));
 
-    /// <summary>The transaction with ids alone. It adds no counter if its conditions fail, so requests with unknown keys cannot fill the space.</summary>
+    /// <summary>
+    /// Returns the transaction with ids instead of names. It adds no counter if a condition fails, so requests with unknown keys cannot fill the space.
+    /// </summary>
     /// <exception cref="HhsException">A condition fails, the space is full, or this node did not create it.</exception>
     public static async ValueTask<Transaction> ResolveAsync(SpaceHandle space, Transaction transaction, CancellationToken cancel)
     {
         var names = NamesIn(transaction);
-        if (names.Count == 0 || transaction.Operations.Count == 0) return transaction;   // the space refuses one that does nothing
+        if (names.Count == 0 || transaction.Operations.Count == 0) return transaction;   // The space itself refuses a transaction without operations.
         var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
         string[] missing = [.. names.Where(name => members.Find<CounterMember>(name) is null)];
         if (missing.Length == 0) return WithIds(transaction, members);
@@ -31,7 +33,7 @@ internal static class NamedCounters
         return WithIds(transaction, added);
     }
 
-    /// <summary>A condition with members in the place of named counters. A counter for which the function answers null stays named.</summary>
+    /// <summary>Replaces the counter names in a condition with member ids. A name is left in place if the function returns null for it.</summary>
     public static Literal Replace(Literal condition, Func<string, string?> memberOf)
     {
         if (condition is not Literal.Map map) return condition;
@@ -71,7 +73,7 @@ internal static class NamedCounters
         public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];
     }
 
-    /// <summary>The field that has a counter's name, in a condition without <c>member</c>. It never gets into an entry.</summary>
+    /// <summary>The field that holds a counter's name in a condition without <c>member</c>. It is never written to an entry.</summary>
     public const string Field = "counter";
 
     private const string Advice = "use the key in a transaction there (incrementing by 0 is enough), and let the two nodes sync";

@@ -10,10 +10,10 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Commands and queries for the members that an app names, and that are added when they are first needed.</summary>
+/// <summary>Commands and queries for space members that an app identifies by name, and that are added on first use.</summary>
 internal static class NamedMemberMessages
 {
-    /// <summary>Adds a member, or is refused with <see cref="IsThere"/> or <see cref="NoCreator"/>. So two calls at once add one member.</summary>
+    /// <summary>Adds a member, or fails with <see cref="IsThere"/> or <see cref="NoCreator"/>. So two simultaneous calls add only one member.</summary>
     public sealed record AddOnce(string Name, Literal.Map Create) : IObjectCommand
     {
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
@@ -32,7 +32,9 @@ internal static class NamedMemberMessages
         }
     }
 
-    /// <summary>Tries conditions with 0 for each counter that is missing; answers the <see cref="SpaceRefusal"/> of the first that fails, or true.</summary>
+    /// <summary>
+    /// A dry run of conditions that treats each missing counter as 0. It returns the <see cref="SpaceRefusal"/> of the first failed condition, or true.
+    /// </summary>
     public sealed record Foresee(IReadOnlyList<Requirement> Require) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
@@ -50,7 +52,7 @@ internal static class NamedMemberMessages
             return true;
         }
 
-        // Conditions on capabilities, and malformed ones, pass: the transaction itself is judged afterwards.
+        // Conditions on permissions and malformed conditions pass, because the real transaction is validated afterwards.
         private static (bool Holds, Literal Seen) Look(Literal condition, Settlement now)
         {
             if (condition is not Literal.Map map) return (true, true);
@@ -67,7 +69,7 @@ internal static class NamedMemberMessages
         }
     }
 
-    /// <summary>Counts the transactions and plain operations; answers an <see cref="int"/>. Adding a member is neither.</summary>
+    /// <summary>A query for the number of transactions and plain operations, as an <see cref="int"/>. Entries that add a member are not counted.</summary>
     public sealed record CountWrites : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
@@ -81,6 +83,6 @@ internal static class NamedMemberMessages
 
     public static readonly Reject NoCreator = new(RejectCode.Declined, "a member is not here yet, and only the node that created the space adds it");
 
-    /// <summary>Counters of one space. Its other 24 places stay free for the members of an app's next versions.</summary>
+    /// <summary>The maximum number of counters in a space. The other 24 member slots stay free for later versions of an app.</summary>
     public const int CountersMax = 1000;
 }

@@ -5,23 +5,25 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Members of a space by their names. Of two with one name the first in the settled order counts.</summary>
+/// <summary>Looks up the members of a space by name. If two members have the same name, the first in the settled order wins.</summary>
 internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
 {
     private readonly Dictionary<string, SpaceMember> _first =
         members.DistinctBy(member => member.Name, StringComparer.Ordinal).ToDictionary(member => member.Name, StringComparer.Ordinal);
 
-    /// <summary>All members, also those that another of their name hides.</summary>
+    /// <summary>All members, including any that are hidden by an earlier member with the same name.</summary>
     public IReadOnlyList<SpaceMember> All => members;
 
     public static async Task<NamedMembers> OfAsync(SpaceHandle space, CancellationToken cancel) => new(await space.MembersAsync(cancel).ConfigureAwait(false));
 
-    /// <summary>Adds members that are missing, and answers all members.</summary>
-    /// <remarks>Only creators add them. Nodes that are apart would add two members of one name, and writes to the second would be hidden.</remarks>
+    /// <summary>Adds the missing members, and returns all members.</summary>
+    /// <remarks>
+    /// Only creators may add them. Otherwise disconnected nodes would add two members with one name, and writes to the second would be hidden.
+    /// </remarks>
     /// <param name="space">The space.</param>
     /// <param name="missing">The names and create payloads.</param>
-    /// <param name="advice">The end of the refusal at other nodes.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="advice">The text that ends the error message on a node that is not a creator.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">This node did not create the space: <see cref="NamedMemberMessages.NoCreator"/>.</exception>
     public async Task<NamedMembers> AddAsync(
         SpaceHandle space, IReadOnlyList<(string Name, Literal.Map Create)> missing, string advice, CancellationToken cancel)
@@ -34,14 +36,15 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
             var now = await OfAsync(space, cancel).ConfigureAwait(false);
             missing = [.. missing.Where(member => !now.Has(member.Name))];
             if (missing.Count == 0) return now;
-            await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false);   // another call was first, and its member shows once it is stored
+            // Another call added the member first. The member becomes visible once it is stored.
+            await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false);
         }
     }
 
     public bool Has(string name) => _first.ContainsKey(name);
 
-    /// <summary>The member with a name; null if there is none.</summary>
-    /// <exception cref="HhsException">It is of another type.</exception>
+    /// <summary>Returns the member with a name, or null if there is none.</summary>
+    /// <exception cref="HhsException">The member has a different type.</exception>
     public TMember? Find<TMember>(string name) where TMember : SpaceMember => _first.GetValueOrDefault(name) switch
     {
         null => null,
@@ -50,15 +53,17 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
             RejectCode.InvalidOperation, $"the space's member '{name}' is a {Reject.Excerpt(other.TypeId)}, not a {typeof(TMember).Name}: take another name")),
     };
 
-    /// <summary>The counters whose names begin with a prefix, by the rest of their names.</summary>
+    /// <summary>Returns the counters whose names start with a prefix, keyed by the rest of the name.</summary>
     public Dictionary<string, CounterMember> CountersBelow(string prefix) => _first.Values.OfType<CounterMember>()
         .Where(counter => counter.Name.StartsWith(prefix, StringComparison.Ordinal))
         .ToDictionary(counter => counter.Name[prefix.Length..], StringComparer.Ordinal);
 
-    // The members may be on their way, also to a creator that has lost its store. A peer that stalls costs ten seconds.
+    // Syncs first, because peers may already have the members, even if this node is a creator that lost its store.
+    // A stalled peer delays the call by at most ten seconds.
     private Task<bool> CatchUpAsync(ObjectHandle space, CancellationToken cancel)
     {
-        bool mayJustHaveCome = space.Followed is not null && members.Count == 0;   // its peers are counted a moment after its first entry
+        // A newly joined space counts its peers only shortly after its first entry arrives.
+        bool mayJustHaveCome = space.Followed is not null && members.Count == 0;
         var alone = mayJustHaveCome ? PeersJoinWithin : TimeSpan.Zero;
         return new SyncWait(SyncGoal.WeHaveTheirs) { Patience = CatchUpWithin, PatienceAlone = alone, Settle = TimeSpan.Zero }.ForAsync(space, cancel);
     }

@@ -3,11 +3,11 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Exceptions that callers of a handle get for refusals.</summary>
+/// <summary>Converts an object's refusal to the exception that the caller of a handle gets.</summary>
 internal static class Refusals
 {
     /// <param name="refused">The refusal.</param>
-    /// <param name="asked">The object that was asked; null where it was none.</param>
+    /// <param name="asked">The id of the object that received the request; null if the request was not for an object.</param>
     public static HhsException ExceptionOf(ObjectProtocol.Refused refused, ContentHash? asked)
     {
         if (refused.More is SpaceRefusal more) return new TransactionRefusedException(refused.Why.Code, more);

@@ -5,23 +5,23 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Condition that must hold in a space for a transaction to be done.</summary>
-/// <param name="Literal">The condition as the space's entries have it (docs/protocol/types.md).</param>
+/// <summary>A condition that must hold in a space for a transaction to take effect.</summary>
+/// <param name="Literal">The condition in the format of the space's entries (docs/protocol/types.md).</param>
 public sealed record Requirement(Literal Literal)
 {
-    /// <summary>The parts in which equal values can have several spellings, as <see cref="EqualValues.Note"/> writes them; null for none.</summary>
+    /// <summary>Annotations from <see cref="EqualValues.Note"/> for the parts whose values have several representations; null if there are none.</summary>
     internal Literal.Array? ByValue { get; init; }
 
-    /// <summary>Every part holds.</summary>
+    /// <summary>Returns the condition that all given conditions hold.</summary>
     public static Requirement AllOf(params IReadOnlyList<Requirement> parts) => Composed("allOf", parts);
 
-    /// <summary>Some part holds.</summary>
+    /// <summary>Returns the condition that at least one of the given conditions holds.</summary>
     public static Requirement AnyOf(params IReadOnlyList<Requirement> parts) => Composed("anyOf", parts);
 
-    /// <summary>A condition on one member.</summary>
+    /// <summary>Returns a condition of the given kind on one member.</summary>
     public static Requirement On(ContentHash member, string kind, Literal argument) => new(SpacePayloads.Condition(member.ToString(), kind, argument));
 
-    /// <summary>An identity has a capability of the space.</summary>
+    /// <summary>Returns the condition that an identity holds a permission of the space.</summary>
     public static Requirement Holds(KeyId who, string capability) =>
         new(SpacePayloads.Condition(SpacePayloads.Capabilities, "holds", Literal.Map.Of(("keyId", who.ToString()), ("capability", capability))));
 

@@ -4,27 +4,27 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>The condition that an item of a map is as in a form, in all its properties.</summary>
+/// <summary>Builds the condition that all properties of a map item still have the values that a form shows.</summary>
 /// <remarks>
-/// An earlier version of the app may have stored the item without a property, or under another name. As for <see cref="EqualValues"/>, the writer
-/// puts the fields into the condition as the space has them, where they mean the wanted value.
+/// An earlier version of the app may have stored the item without a property, or with the property under another name. As in <see cref="EqualValues"/>,
+/// the writer puts the stored fields into the condition if they mean the expected value.
 /// </remarks>
 internal static class SameItem
 {
-    /// <summary>One property of the form.</summary>
-    /// <param name="names">Its name, then those that it had before.</param>
-    /// <param name="value">Its value.</param>
+    /// <summary>Describes one property of the form.</summary>
+    /// <param name="names">The property's current name, followed by its former names.</param>
+    /// <param name="value">The expected value.</param>
     /// <param name="pattern">See <see cref="EqualValues"/>.</param>
     /// <param name="isDefault">Whether an item that lacks the property is read with this value.</param>
     public static Literal Property(IEnumerable<string> names, Literal value, Literal? pattern, bool isDefault) => Literal.Map.Of(
         ("names", new Literal.Array([.. names.Select(name => (Literal)name)])), ("value", value), ("pattern", pattern ?? value), ("isDefault", isDefault));
 
-    /// <summary>The condition.</summary>
+    /// <summary>Returns the condition for an item.</summary>
     /// <param name="map">The map.</param>
     /// <param name="key">The item's key.</param>
-    /// <param name="itself">True for an item with properties, the value for one without.</param>
+    /// <param name="itself">The value of the item's own field: true for an item with properties, otherwise the item's value.</param>
     /// <param name="properties">See <see cref="Property"/>.</param>
-    /// <param name="isWhole">Whether the item has no other properties, as a dictionary.</param>
+    /// <param name="isWhole">Whether the item must have no other properties, as for a dictionary.</param>
     public static Requirement Of(RecordMember map, string key, Literal itself, IReadOnlyList<Literal> properties, bool isWhole)
     {
         var values = properties.Cast<Literal.Map>().Select(each => KeyValuePair.Create(ItemLayout.Field(key, NamesOf(each)[0]), each["value"]!));
@@ -34,9 +34,9 @@ internal static class SameItem
         return plain with { ByValue = new(Literal.Map.Of(("condition", plain.Literal), ("item", item))) };
     }
 
-    /// <summary>The condition for an entry.</summary>
-    /// <param name="item">The note that <see cref="Of"/> has made.</param>
-    /// <param name="now">The space.</param>
+    /// <summary>Returns the condition to write into an entry, using the field names and values that the space stores.</summary>
+    /// <param name="item">The annotation that <see cref="Of"/> created.</param>
+    /// <param name="now">The current state of the space.</param>
     /// <returns>Null if the space has no such map.</returns>
     public static Literal? Spelled(Literal.Map item, Settlement now)
     {
@@ -59,7 +59,7 @@ internal static class SameItem
             if (name is not null) others.Remove(name);
             if (!isSame) equal[field] = property["value"]!;
             else if (stored.Value(field) is { } written) equal[field] = written;
-            // Another app would write a property that has no field yet.
+            // Require a missing field to stay absent, so that the condition fails if another app writes that property.
             if (isSame && stored.Value(own + names[0]) is null) absent.Add(own + names[0]);
         }
         if (isWhole) foreach (string other in others) equal[own + other] = ItemLayout.Absent;
@@ -69,7 +69,7 @@ internal static class SameItem
             values.ContainsKey(name) ? [name] : values.Keys.Where(other => !isWhole && other.Equals(name, StringComparison.OrdinalIgnoreCase));
     }
 
-    // The properties as the item was added, then those that have fields.
+    // Returns the item's properties as first added, overridden by the properties that have fields of their own.
     private static Dictionary<string, Literal> ValuesOf(RecordState stored, string key)
     {
         var added = stored.Value(ItemLayout.Field(key, "")) as Literal.Map ?? Literal.Map.Empty;

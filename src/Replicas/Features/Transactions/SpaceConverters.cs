@@ -6,7 +6,7 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>A member of a space in JSON; read back, it is what its type is.</summary>
+/// <summary>The JSON converter for a member of a space. Reading returns the subclass that matches the member's type id.</summary>
 [EditorBrowsable(Never)] public sealed class SpaceMemberConverter : FormConverter<SpaceMember>
 {
     /// <inheritdoc/>
@@ -19,10 +19,12 @@ namespace Hhs.Actors.Spaces;
         : throw new JsonException("an object was expected");
 }
 
-/// <summary>Members of a space in JSON, each with its value. It is written and never read: it is a view of a space that is here.</summary>
+/// <summary>
+/// The JSON converter for a <see cref="SpaceSnapshot"/>. It writes each member with its value. It cannot read, because a snapshot is a view of a local space.
+/// </summary>
 [EditorBrowsable(Never)] public sealed class SpaceSnapshotConverter : JsonConverter<SpaceSnapshot>
 {
-    /// <summary>Never reads.</summary>
+    /// <summary>Always throws, because a snapshot cannot be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override SpaceSnapshot Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         throw new NotSupportedException("what a space holds is read from the space, not from JSON");
@@ -45,7 +47,7 @@ namespace Hhs.Actors.Spaces;
             writer.WriteString(names[nameof(SpaceMember.Name)], member.Name);
             writer.WriteString(names[nameof(SpaceMember.TypeId)], member.TypeId);
             writer.WritePropertyName(names["Value"]);
-            // Beyond what a double holds.
+            // Write a counter as a raw number, because its total can exceed the precision of a double.
             if (member is CounterMember counter) writer.WriteRawValue(value.ValueOf(counter).ToString(CultureInfo.InvariantCulture));
             else if (value.ValueOf(member) is { } held) Literals.Write(writer, held, options);
             else writer.WriteNullValue();

@@ -20,10 +20,12 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>A space: several objects that are changed together, by transactions that are rolled back where they conflict.</summary>
+/// <summary>
+/// A handle to a space: a group of objects (members) that transactions change together. A transaction that loses a conflict is rolled back.
+/// </summary>
 /// <remarks>
-/// Everything is signed by the node's identity. Errors: <see cref="TransactionRefusedException"/> says which condition does not hold or which
-/// capability is missing; <see cref="HhsException"/> for everything else that is refused. Source: docs/transactions.md.
+/// The node's identity signs every write. A <see cref="TransactionRefusedException"/> names the failed condition or the missing permission.
+/// Other refusals throw <see cref="HhsException"/>. Source: docs/transactions.md.
 /// </remarks>
 public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
 {
@@ -31,20 +33,22 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
 
     internal SpaceHandle(ObjectHandle handle, SpaceCreate? create) : base(handle) => _create = create;
 
-    /// <summary>The space as somebody saw it, who reads there and writes plain operations: see <see cref="ObjectHandle.At"/>.</summary>
+    /// <summary>Returns a handle that reads the space and writes plain operations at the given version. See <see cref="ObjectHandle.At"/>.</summary>
     public SpaceHandle At(Position version) => new(Object.At(version), _create);
 
-    /// <summary>What was said when the space was made.</summary>
-    /// <exception cref="ObjectNotHereException">The space is followed, and nobody has waited for it with <see cref="WhenHereAsync"/>.</exception>
+    /// <summary>The options with which the space was created.</summary>
+    /// <exception cref="ObjectNotHereException">The space was opened before its data arrived, and <see cref="WhenHereAsync"/> has not completed.</exception>
     public SpaceCreate Create => _create ?? throw new ObjectNotHereException(Id);
 
-    /// <summary>Whether anything can become final: false where nobody may seal, and then any transaction can be undone at any time.</summary>
+    /// <summary>
+    /// Whether transactions can become final. It is false if no key may seal the space, and then any transaction can be rolled back at any time.
+    /// </summary>
     public bool HasFinality => Create.SealAuthority is not null;
 
-    /// <summary>Who may do what in the space. Errors: it was made without capabilities.</summary>
+    /// <summary>The permissions of the space. If the space was created without permissions, calls on this handle throw <see cref="HhsException"/>.</summary>
     public CapabilitiesHandle Capabilities => new(Object);
 
-    /// <summary>An identity has a capability of the space: to be required by a transaction.</summary>
+    /// <summary>Returns the transaction condition that an identity holds a permission of the space.</summary>
     public Requirement Holds(KeyId who, string capability) => Requirement.Holds(who, capability);
 
     /// <inheritdoc/>
@@ -54,9 +58,12 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate()).ConfigureAwait(false);
     }
 
-    // Members. In a space with permissions, "requires" maps each action of a member to the permission that the action needs.
+    // Members
 
-    /// <summary>Adds a member of any type from its create payload.</summary>
+    /// <summary>
+    /// Adds a member of any type from its create payload.
+    /// In a space with permissions, <paramref name="requires"/> maps each action to the permission that it needs.
+    /// </summary>
     public async Task<SpaceMember> AddMemberAsync(
         string name,
         Literal.Map create,
@@ -64,7 +71,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel)
     {
         string typeId = Given.NotNull(create).Text("type") ?? "";
-        // The log takes a requirement for any name, so a wrong one would leave the member open.
+        // Check the action names, because the log accepts any name. A misspelled action would leave the member unprotected.
         if (requires is not null && TypeRegistry.BuiltIn.TryGet(typeId == SetType.Id ? NativeSetType.Id : typeId, out var type) && type is NativeType ours)
             requires = AuthorityRules.CheckNames("requires", requires.Keys.Except([AuthorityRules.All]), ours.Operations) is { } why
                 ? throw new HhsException(why) : AuthorityRules.SpelledOut(requires, ours.Operations);
@@ -72,7 +79,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         return SpaceMember.Of(await WriteAsync(SpacePayloads.Member(NameOf(name), create, requires), cancel).ConfigureAwait(false), name, typeId);
     }
 
-    /// <summary>Adds a counter (action <c>add</c>).</summary>
+    /// <summary>Adds a counter. Its action in <paramref name="requires"/> is <c>add</c>.</summary>
     public Task<CounterMember> AddCounterAsync(
         string name,
         [Optional] long initial,
@@ -80,7 +87,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel) =>
         AddAsync<CounterMember>(name, CounterPayloads.Create(name, initial), requires, cancel);
 
-    /// <summary>Adds a grow-only set (action <c>add</c>).</summary>
+    /// <summary>Adds a grow-only set. Its action in <paramref name="requires"/> is <c>add</c>.</summary>
     public Task<GrowSetMember> AddGrowSetAsync(
         string name,
         [Optional] IReadOnlyList<Literal>? initial,
@@ -88,15 +95,15 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel) =>
         AddAsync<GrowSetMember>(name, GrowSetPayloads.Create(name, [.. initial ?? []]), requires, cancel);
 
-    /// <summary>Adds a list (actions <c>insert</c>, <c>delete</c>, <c>move</c>).</summary>
+    /// <summary>Adds a list. Its actions in <paramref name="requires"/> are <c>insert</c>, <c>delete</c> and <c>move</c>.</summary>
     public Task<ListMember> AddListAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
         AddAsync<ListMember>(name, SequencePayloads.Create(name), requires, cancel);
 
-    /// <summary>Adds a log (action <c>append</c>).</summary>
+    /// <summary>Adds a log. Its action in <paramref name="requires"/> is <c>append</c>.</summary>
     public Task<LogMember> AddLogAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
         AddAsync<LogMember>(name, LogPayloads.Create(name), requires, cancel);
 
-    /// <summary>Adds a record (actions <c>set</c>, <c>remove</c>).</summary>
+    /// <summary>Adds a record. Its actions in <paramref name="requires"/> are <c>set</c> and <c>remove</c>.</summary>
     public Task<RecordMember> AddRecordAsync(
         string name,
         [Optional] Literal.Map? initial,
@@ -106,7 +113,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel) =>
         AddAsync<RecordMember>(name, RecordPayloads.Create(name, initial, schema, isOpen), requires, cancel);
 
-    /// <summary>Adds a register (actions <c>set</c>, <c>clear</c>).</summary>
+    /// <summary>Adds a register. Its actions in <paramref name="requires"/> are <c>set</c> and <c>clear</c>.</summary>
     public Task<RegisterMember> AddRegisterAsync(
         string name,
         [Optional] Literal? initial,
@@ -114,7 +121,10 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel) =>
         AddAsync<RegisterMember>(name, RegisterPayloads.Create(name, initial), requires, cancel);
 
-    /// <summary>Adds a set (actions <c>add</c>, <c>delete</c>) in which what is there can be added again, and what is not there removed.</summary>
+    /// <summary>
+    /// Adds a set that allows adding a present element and removing an absent one.
+    /// Its actions in <paramref name="requires"/> are <c>add</c> and <c>delete</c>.
+    /// </summary>
     public Task<SetMember> AddSetAsync(
         string name,
         [Optional] IReadOnlyList<string>? initial,
@@ -125,16 +135,16 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         return AddAsync<SetMember>(name, SetPayloads.Create(options), requires, cancel);
     }
 
-    /// <summary>Adds a text (actions <c>insert</c>, <c>delete</c>).</summary>
+    /// <summary>Adds a text. Its actions in <paramref name="requires"/> are <c>insert</c> and <c>delete</c>.</summary>
     public Task<TextMember> AddTextAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
         AddAsync<TextMember>(name, TextPayloads.Create(name), requires, cancel);
 
-    /// <summary>The members, in the order in which they were added.</summary>
+    /// <summary>Returns the members, in the order in which they were added.</summary>
     public Task<IReadOnlyList<SpaceMember>> MembersAsync(CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<SpaceMember>>(new SpaceMessages.GetMembers(), null, cancel);
 
-    /// <summary>The member of a type with a name.</summary>
-    /// <exception cref="HhsException">There is none, or several.</exception>
+    /// <summary>Returns the member with the given type and name.</summary>
+    /// <exception cref="HhsException">No member matches, or several members match.</exception>
     public async Task<T> MemberAsync<T>(string name, CancellationToken cancel = default) where T : SpaceMember
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -144,20 +154,20 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 
-    /// <summary>The member of a type with an id.</summary>
-    /// <exception cref="HhsException">There is none.</exception>
+    /// <summary>Returns the member with the given type and id.</summary>
+    /// <exception cref="HhsException">No member matches.</exception>
     public async Task<T> MemberAsync<T>(ContentHash id, CancellationToken cancel = default) where T : SpaceMember =>
         (await MembersAsync(cancel).ConfigureAwait(false)).OfType<T>().FirstOrDefault(member => member.Id == id)
         ?? throw new HhsException(new(RejectCode.InvalidOperation, $"the space has no such member {id} here"));
 
     // Writing
 
-    /// <summary>Does several things, all or none, where what is required holds; answers once that is durable.</summary>
-    /// <param name="build">Says what is required and what is done: <c>tx => tx.Require(seats.IsFree(12)).Set(seats, 12, me)</c>.</param>
-    /// <param name="onConflict">What becomes of it where it meets another one and loses.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="TransactionRefusedException">Something that is required does not hold here, or a capability is missing.</exception>
-    /// <exception cref="HhsException">It has no operation, an operation, a condition or a limit is wrong, or nothing could be stored.</exception>
+    /// <summary>Applies several operations atomically if all conditions hold, and returns the outcome once the transaction is durable.</summary>
+    /// <param name="build">Adds the conditions and operations: <c>tx => tx.Require(seats.IsFree(12)).Set(seats, 12, me)</c>.</param>
+    /// <param name="onConflict">Determines how the transaction is treated if it loses against a concurrent transaction.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="TransactionRefusedException">A condition does not hold in the local copy, or you lack a permission.</exception>
+    /// <exception cref="HhsException">The transaction is empty, has an invalid operation or condition, exceeds a limit, or could not be stored.</exception>
     public Task<TransactionOutcome> TransactAsync(
         Action<Transaction> build,
         [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict,
@@ -168,7 +178,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         return TransactAsync(transaction, onConflict, cancel);
     }
 
-    /// <summary>Does a transaction that is put together already.</summary>
+    /// <summary>Applies a transaction that you have already built, and returns the outcome once the transaction is durable.</summary>
     public async Task<TransactionOutcome> TransactAsync(
         Transaction transaction,
         [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict,
@@ -179,82 +189,92 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         transaction = await NamedCounters.ResolveAsync(this, transaction, cancel).ConfigureAwait(false);
         var command = new SpaceMessages.Transact([.. transaction.Requirements], [.. transaction.Operations], onConflict);
         var entry = await Object.ApplyAsync(command, cancel).ConfigureAwait(false);
-        return new(this, await ExplainAsync(entry, CancellationToken.None).ConfigureAwait(false));   // it is written, so the call is not cancelled any more
+        // The write has succeeded, so cancellation is ignored from this point on.
+        return new(this, await ExplainAsync(entry, CancellationToken.None).ConfigureAwait(false));
     }
 
-    /// <summary>Writes one operation on a member that requires nothing: it stays beside what is concurrent, as the member's type merges it.</summary>
+    /// <summary>
+    /// Writes one plain operation, without conditions, to a member. It merges with concurrent operations by the rules of the member's type.
+    /// </summary>
     public Task<ContentHash> ApplyAsync(SpaceMember member, Literal.Map payload, CancellationToken cancel = default) =>
         WriteAsync(SpacePayloads.Op(Given.NotNull(member).Id.ToString(), Given.NotNull(payload)), cancel);
 
     // Reading
 
-    /// <summary>Reads members, all at one version.</summary>
-    /// <param name="members">The members; none for all there are.</param>
+    /// <summary>Returns a snapshot of members at the latest local version.</summary>
+    /// <param name="members">The members to read; an empty list selects all members.</param>
     public Task<SpaceSnapshot> ReadAsync(params IReadOnlyList<SpaceMember> members) => ReadAsync(members, CancellationToken.None);
 
-    /// <summary>The same, with a token that ends the wait.</summary>
+    /// <summary>Returns a snapshot of members at the latest local version. An empty list selects all members.</summary>
     public Task<SpaceSnapshot> ReadAsync(IReadOnlyList<SpaceMember> members, CancellationToken cancel) => ReadAtAsync(null, members, cancel);
 
-    /// <summary>Reads members at a version of the past.</summary>
-    /// <param name="at">Entries of the log; null for all that is known.</param>
-    /// <param name="members">The members; none for all there are.</param>
+    /// <summary>Returns a snapshot of members at an earlier version.</summary>
+    /// <param name="at">The version to read; null for the latest local version.</param>
+    /// <param name="members">The members to read; an empty list selects all members.</param>
     public Task<SpaceSnapshot> ReadAtAsync(Position? at, params IReadOnlyList<SpaceMember> members) => ReadAtAsync(at, members, CancellationToken.None);
 
-    /// <summary>The same, with a token that ends the wait.</summary>
+    /// <summary>
+    /// Returns a snapshot of members at an earlier version. A null version means the latest local version, and an empty list selects all members.
+    /// </summary>
     public Task<SpaceSnapshot> ReadAtAsync(Position? at, IReadOnlyList<SpaceMember> members, CancellationToken cancel) =>
         Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read(Given.Items(members)), at, cancel);
 
     // Outcomes, conflicts and finality
 
-    /// <summary>The transactions that were not done and that nobody has answered, in the settled order: why, who won, what they would have done.</summary>
-    /// <param name="skip">How many to leave out at the beginning.</param>
-    /// <param name="most">How many at most.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>
+    /// Returns the rolled-back transactions that have been neither retried nor dismissed, in the settled order. Each has its reason, winners and operations.
+    /// </summary>
+    /// <param name="skip">The number of results to skip.</param>
+    /// <param name="most">The maximum number of results.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<IReadOnlyList<Explanation>> ReviewAsync([Optional] int skip, [Optional, DefaultParameterValue(100)] int most, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<Explanation>>(new SpaceMessages.Review(skip, most), null, cancel);
 
-    /// <summary>Does a transaction again that was void or pending, on top of all that is known here.</summary>
-    /// <exception cref="TransactionRefusedException">What it requires still does not hold, or it is live or resolved.</exception>
+    /// <summary>Retries a rolled-back (void or pending) transaction at the latest local version.</summary>
+    /// <exception cref="TransactionRefusedException">A condition still fails, or the transaction is in effect or already resolved.</exception>
     public Task<ContentHash> RetryAsync(ContentHash transaction, CancellationToken cancel = default) =>
         WriteAsync(SpacePayloads.Resolve(transaction, isRetried: true), cancel);
 
-    /// <summary>Gives a transaction up that was void or pending.</summary>
-    /// <exception cref="TransactionRefusedException">It is live, or resolved, or somebody else's.</exception>
+    /// <summary>Dismisses a rolled-back (void or pending) transaction.</summary>
+    /// <exception cref="TransactionRefusedException">The transaction is in effect, is already resolved, or belongs to another author.</exception>
     public Task<ContentHash> DismissAsync(ContentHash transaction, CancellationToken cancel = default) =>
         WriteAsync(SpacePayloads.Resolve(transaction, isRetried: false), cancel);
 
-    /// <summary>What became of an entry, and why: what it required, what was seen, who won, whether that is final.</summary>
-    /// <exception cref="HhsException">There is no such entry here.</exception>
+    /// <summary>Explains the verdict on an entry: its conditions, the values found, the winning transactions, and whether the verdict is final.</summary>
+    /// <exception cref="HhsException">The local copy has no such entry.</exception>
     public Task<Explanation> ExplainAsync(ContentHash entry, CancellationToken cancel = default) =>
         Object.AskAsync<Explanation>(new SpaceMessages.Explain(entry), null, cancel);
 
-    /// <summary>Makes final all that is known here; the seal authority alone can.</summary>
+    /// <summary>Makes the verdicts on all locally known entries final. Only the space's seal authority may do this.</summary>
     public Task<ContentHash> SealAsync(CancellationToken cancel = default) => WriteAsync(SpacePayloads.Seal, cancel);
 
-    /// <summary>What concurrent plain operations on members disagree about.</summary>
+    /// <summary>Returns the conflicts between concurrent plain operations on the members.</summary>
     public Task<IReadOnlyList<MemberConflict>> ConflictsAsync(CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts(), null, cancel);
 
-    /// <summary>The latest seals where they contradict one another, at most 16: what only they made final no longer is. Empty in the ordinary case.</summary>
+    /// <summary>
+    /// Returns up to 16 of the latest seals if they contradict each other, and normally an empty list.
+    /// Verdicts that only these seals made final are no longer final.
+    /// </summary>
     /// <remarks>
-    /// Two machines seal with copies of one identity, or one did so with a store that was put back and had not synced.
-    /// <see cref="SpaceText.Contradiction"/> says what to do. It is over when somebody seals on top of them.
-    /// <see cref="SpaceDelta.ContradictingSeals"/> tells when it happens, <see cref="TransactionFate.Contradicted"/> what it does to a transaction.
+    /// This happens if two machines seal with copies of one identity, or if a machine seals from a restored store before it has synced.
+    /// It ends with a new seal on top of the contradicting seals. <see cref="SpaceText.Contradiction"/> returns instructions for the user.
+    /// <see cref="SpaceDelta.ContradictingSeals"/> reports the event, and <see cref="TransactionFate.Contradicted"/> reports its effect on a transaction.
     /// </remarks>
-    /// <param name="at">A version of the past; null for all that is known.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="at">An earlier version to read; null for the latest local version.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<IReadOnlyList<ContentHash>> ContradictingSealsAsync([Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at, cancel);
 
-    /// <summary>Pairs of seals that contradict each other, the first 16 there ever were.</summary>
+    /// <summary>Returns the first 16 pairs of seals in the space's history that contradict each other.</summary>
     /// <remarks>Both seals are signed, so each pair is proof against the seal authority.</remarks>
-    /// <param name="cancel">Ends the wait. It is nullable only to differ from the released signature.</param>
+    /// <param name="cancel">Cancels the wait. The token is nullable only to differ from the released signature.</param>
     public async Task<EquivocationList> EquivocationsAsync(CancellationToken? cancel = null) =>
         new(await Object.AskAsync<IReadOnlyList<(ContentHash, ContentHash)>>(new SpaceMessages.Equivocations(), null, cancel ?? default).ConfigureAwait(false));
 
-    /// <summary>What happens to a transaction from now on, until cancelled.</summary>
-    /// <param name="since">How it stood: what has happened since then comes first.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <summary>Streams the changes to a transaction's verdict, until cancelled.</summary>
+    /// <param name="since">The last explanation that you have seen. Changes since that explanation are reported first.</param>
+    /// <param name="cancel">Ends the stream.</param>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var last = Given.NotNull(since);
@@ -269,7 +289,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
 
     // Helpers
 
-    /// <summary>Reads <see cref="Create"/> from the space, once.</summary>
+    /// <summary>Loads <see cref="Create"/> from the space, unless it is already cached.</summary>
     internal async ValueTask LearnCreateAsync(CancellationToken cancel) =>
         _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false);
 

@@ -11,17 +11,17 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>A member of a space: what conditions and operations name. Immutable.</summary>
-/// <param name="Id">Its id: the hash of the entry that added it.</param>
-/// <param name="Name">Its name for people; two members can have the same one.</param>
-/// <param name="TypeId">The id of its type.</param>
+/// <summary>An immutable reference to an object in a space, for use in conditions and operations.</summary>
+/// <param name="Id">The member's id, which is the hash of the entry that added the member.</param>
+/// <param name="Name">The member's display name. Two members can have the same name.</param>
+/// <param name="TypeId">The id of the member's type.</param>
 [JsonConverter(typeof(SpaceMemberConverter))]
 public record SpaceMember(ContentHash Id, string Name, string TypeId)
 {
-    /// <summary>A condition of any kind that the type has.</summary>
+    /// <summary>Returns a condition of any kind that the member's type supports.</summary>
     public Requirement Condition(string kind, Literal argument) => Requirement.On(Id, kind, argument);
 
-    /// <summary>The member as what its type is.</summary>
+    /// <summary>Creates the subclass that matches the type id.</summary>
     internal static SpaceMember Of(ContentHash id, string name, string typeId) => typeId switch
     {
         CounterType.Id => new CounterMember(id, name),

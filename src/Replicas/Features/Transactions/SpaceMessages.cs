@@ -11,16 +11,16 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a space. Who may do what there: <see cref="CapabilityMessages"/>.</summary>
+/// <summary>Commands and queries for a space. For the permissions of a space, see <see cref="CapabilityMessages"/>.</summary>
 public static class SpaceMessages
 {
-    /// <summary>An entry whose payload is made already (<see cref="SpacePayloads"/>); it is signed by the node's identity.</summary>
+    /// <summary>Writes a payload that was built with <see cref="SpacePayloads"/>. The node's identity signs it.</summary>
     public sealed record Write(Literal.Map Payload) : Command
     {
         internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at) => Payload;
     }
 
-    /// <summary>A transaction: what must hold, and what is done then.</summary>
+    /// <summary>Writes a transaction: its conditions, and the operations that take effect if the conditions hold.</summary>
     public sealed record Transact(IReadOnlyList<Requirement> Require, IReadOnlyList<SpaceOperation> Operations, OnConflict OnConflict) : Command
     {
         internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at)
@@ -33,7 +33,7 @@ public static class SpaceMessages
                 foreach (var payload in op.Make(state ?? throw new ArgumentException($"the space has no member {op.Member}")))
                 {
                     operations.Add((op.Member.ToString(), payload));
-                    // A put writes what differs, also from what this transaction has put or removed.
+                    // Track the record's state, because a put writes only differences and must see this transaction's earlier puts and removals.
                     if (state is not RecordState || state.Check(payload) is not null) continue;
                     written[op.Member] = state = state.Apply(new(default, payload, "", 0, null), out _);
                 }
@@ -43,20 +43,20 @@ public static class SpaceMessages
         }
     }
 
-    /// <summary>What the create payload says; answers <see cref="SpaceCreate"/>.</summary>
+    /// <summary>A query for the options with which the space was created. It returns <see cref="SpaceCreate"/>.</summary>
     public sealed record GetCreate : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.Create;
     }
 
-    /// <summary>The members; answers a list of <see cref="SpaceMember"/> in the order in which they were added.</summary>
+    /// <summary>A query for the members. It returns a list of <see cref="SpaceMember"/>, in the order in which they were added.</summary>
     public sealed record GetMembers : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => MembersOf(target.Settle(at));
     }
 
-    /// <summary>What members hold, all at one version; answers <see cref="SpaceSnapshot"/>.</summary>
-    /// <param name="Members">The members; none for all there are.</param>
+    /// <summary>A query for the contents of members at one version. It returns a <see cref="SpaceSnapshot"/>.</summary>
+    /// <param name="Members">The members to read; an empty list selects all members.</param>
     public sealed record Read(IReadOnlyList<SpaceMember> Members) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
@@ -66,51 +66,53 @@ public static class SpaceMessages
         }
     }
 
-    /// <summary>The transactions that wait for an answer; answers a list of <see cref="Explanation"/> in the settled order.</summary>
+    /// <summary>
+    /// A query for the transactions that are waiting to be retried or dismissed. It returns a list of <see cref="Explanation"/> in the settled order.
+    /// </summary>
     public sealed record Review(int Skip, int Most) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.Settle(at).Review(Skip, Most);
     }
 
-    /// <summary>What became of an entry; answers <see cref="Explanation"/>.</summary>
+    /// <summary>A query for the verdict on an entry. It returns an <see cref="Explanation"/>.</summary>
     public sealed record Explain(ContentHash Entry) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
             (object?)target.Settle(at).Explain(Entry) ?? new Reject(RejectCode.InvalidOperation, $"the space has no entry {Entry} here");
     }
 
-    /// <summary>What concurrent operations on the members disagree about; answers a list of <see cref="MemberConflict"/>.</summary>
+    /// <summary>A query for the conflicts between concurrent operations on the members. It returns a list of <see cref="MemberConflict"/>.</summary>
     public sealed record Conflicts : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
             (IReadOnlyList<MemberConflict>)[.. target.Settle(at).Conflicts().Select(each => new MemberConflict(MemberOf(each.Member), each.Conflict))];
     }
 
-    /// <summary>The latest seals where they contradict one another; answers a list of entries, empty in the ordinary case.</summary>
+    /// <summary>A query for the latest seals if they contradict each other. It returns a list of entries, which is normally empty.</summary>
     public sealed record ContradictingSeals : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.ContradictingSeals(at);
     }
 
-    /// <summary>Seals that contradict each other, the first of them; answers a list of pairs of entries.</summary>
+    /// <summary>A query for the earliest seals that contradict each other. It returns a list of pairs of entries.</summary>
     public sealed record Equivocations : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.Settle(at).Equivocations;
     }
 
-    /// <summary>What becomes of one entry; tells <see cref="Explanation"/> each time its verdict, or whether it is final, may differ.</summary>
+    /// <summary>A subscription to one entry. It reports an <see cref="Explanation"/> whenever the entry's verdict or finality may have changed.</summary>
     public sealed record FateOf(ContentHash Entry) : IObjectDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
-            // A delta costs what differs; only then is the entry looked for.
+            // Compute the delta first, because its cost depends only on the changes. Explain the entry only if the delta can affect it.
             if (target is not ReplicatedSpace space || space.Delta(before, after) is not { IsEmpty: false } delta) return null;
             return delta.IsSealed || delta.Fates.Any(changed => changed.Entry == Entry) ? space.Settle(after).Explain(Entry) : null;
         }
     }
 
-    /// <summary>An entry of a space, signed by the node's identity.</summary>
+    /// <summary>A command that writes an entry to a space. The node's identity signs the entry.</summary>
     public abstract record Command : IObjectCommand
     {
         /// <inheritdoc/>
@@ -120,7 +122,7 @@ public static class SpaceMessages
             return target is ReplicatedSpace space ? space.Sign(PayloadFor(space, at), at, author) : null;
         }
 
-        // To whoever asks for what cannot be done it matters which condition fails, and what is there instead.
+        // Explains a refusal, because the caller needs to know which condition failed and which value was found.
         object? IObjectCommand.Explain(ReplicatedObject target, DagVersion at, SecretKey author)
         {
             if (target is not ReplicatedSpace space || Build(target, at, author, out _) is not Literal.Map payload) return null;
@@ -160,5 +162,5 @@ public static class SpaceMessages
     private static IReadOnlyList<SpaceMember> MembersOf(Settlement settled) => [.. settled.Members.Select(MemberOf)];
 }
 
-/// <summary>Conflict of concurrent operations on a member of a space.</summary>
+/// <summary>A conflict between concurrent operations on a member of a space.</summary>
 public sealed record MemberConflict(SpaceMember Member, Conflict Conflict);

@@ -3,27 +3,27 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Operation on a member of a space, whose payloads are made when it is its turn. Immutable.</summary>
+/// <summary>An immutable operation on a member of a space. Its payloads are built when the transaction is written.</summary>
 public sealed class SpaceOperation
 {
-    // Data, and no function: in a cluster the space can be at another node.
+    // The edit is data rather than a delegate, because in a cluster the space can run on another node.
     private readonly Edit _edit;
 
     internal SpaceOperation(ContentHash member, Edit edit) => (Member, _edit) = (member, edit);
 
-    /// <summary>The member's id; the default for a key's counter that the space does not have yet.</summary>
+    /// <summary>The member's id. It is the default value for a counter of a <c>CountersMember</c> that the space does not have yet.</summary>
     public ContentHash Member { get; }
 
-    /// <summary>The change that it makes to the member.</summary>
+    /// <summary>The edit to apply to the member.</summary>
     internal Edit Change => _edit;
 
-    /// <summary>The payloads, from the member's state at the version that is written on.</summary>
-    /// <exception cref="ArgumentException">It cannot be done there.</exception>
+    /// <summary>Builds the payloads from the member's state at the version on which the transaction is written.</summary>
+    /// <exception cref="ArgumentException">The operation is not possible in that state.</exception>
     internal IEnumerable<Literal.Map> Make(MemberState state) => _edit.Make(state);
 
     internal static SpaceOperation Of(ContentHash member, Literal.Map payload) => new(member, new FixedPayload(payload));
 
-    /// <summary>An operation on places, which are meant as they are before the transaction.</summary>
+    /// <summary>Creates an operation that takes indices. The indices refer to the state before the transaction.</summary>
     internal static SpaceOperation OnPlaces(ContentHash member, string word, params Literal[] arguments) => new(member, new InWords(word, arguments));
 
     internal abstract record Edit

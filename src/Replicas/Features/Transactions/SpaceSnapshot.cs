@@ -17,8 +17,8 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Snapshot of members of a space, all at one version: no part of a transaction is seen without the rest. Immutable.</summary>
-/// <remarks>Errors: <see cref="HhsException"/> for a member that is not in it, or of a type that has no plain value.</remarks>
+/// <summary>An immutable snapshot of members of a space at one version. It shows each transaction either completely or not at all.</summary>
+/// <remarks>Methods throw <see cref="HhsException"/> for a member that is not in the snapshot, or whose type has no plain value.</remarks>
 [JsonConverter(typeof(SpaceSnapshotConverter))]
 public sealed class SpaceSnapshot
 {
@@ -27,50 +27,52 @@ public sealed class SpaceSnapshot
     internal SpaceSnapshot(IReadOnlyList<SpaceMember> members, Dictionary<ContentHash, object?> values, Position version, int openCount) =>
         (Members, _values, Version, OpenCount) = (members, values, version, openCount);
 
-    /// <summary>The members that are in it.</summary>
+    /// <summary>The members in the snapshot.</summary>
     public IReadOnlyList<SpaceMember> Members { get; }
 
-    /// <summary>The version: entries of the log, to read other things at the same one.</summary>
+    /// <summary>The version of the snapshot. Use it to read other data at the same version.</summary>
     public Position Version { get; }
 
-    /// <summary>How many transactions wait for an answer.</summary>
+    /// <summary>The number of transactions that are waiting to be retried or dismissed.</summary>
     public int OpenCount { get; }
 
-    /// <summary>The exact sum of a counter.</summary>
+    /// <summary>Returns the exact total of a counter.</summary>
     public BigInteger ValueOf(CounterMember counter) => Get<BigInteger>(counter);
 
-    /// <summary>The value of a register; null if it has none.</summary>
+    /// <summary>Returns the value of a register, or null if it has none.</summary>
     public Literal? ValueOf(RegisterMember register) => Get<RegisterView>(register).Value;
 
-    /// <summary>What a field of a record holds; null for nothing.</summary>
+    /// <summary>Returns the value of a record's field, or null if it has none.</summary>
     public Literal? ValueOf(RecordMember record, FieldName field) =>
         Get<object>(record) is RecordState state ? state.Value(field.Text) : FieldsOf(record).FirstOrDefault(each => each.Name == field.Text)?.Value;
 
-    /// <summary>The fields of a record that hold something, in ordinal order, with what concurrent writes say.</summary>
+    /// <summary>Returns the non-empty fields of a record in ordinal order, each with the values of its concurrent writes.</summary>
     public IReadOnlyList<RecordField> FieldsOf(RecordMember record) => Get<IReadOnlyList<RecordField>>(record);
 
-    /// <summary>Whether an element is in a set.</summary>
+    /// <summary>Returns whether a set contains the element.</summary>
     public bool Has(SetMember set, Literal element) => ElementsOf(set).Contains(element);
 
-    /// <summary>The elements of a set, in ordinal order of their hashes.</summary>
+    /// <summary>Returns the elements of a set, in ordinal order of their hashes.</summary>
     public IReadOnlyList<Literal> ElementsOf(SetMember set) => Get<IReadOnlyList<Literal>>(set);
 
-    /// <summary>Whether an element is in a grow-only set.</summary>
+    /// <summary>Returns whether a grow-only set contains the element.</summary>
     public bool Has(GrowSetMember set, Literal element) => Get<object>(set) is GrowSetState state ? state.Has(element) : ElementsOf(set).Contains(element);
 
-    /// <summary>The elements of a grow-only set, in ordinal order of their hashes.</summary>
+    /// <summary>Returns the elements of a grow-only set, in ordinal order of their hashes.</summary>
     public IReadOnlyList<Literal> ElementsOf(GrowSetMember set) => Get<IReadOnlyList<Literal>>(set);
 
-    /// <summary>The records of a log.</summary>
+    /// <summary>Returns the records of a log.</summary>
     public IReadOnlyList<LogRecord> RecordsOf(LogMember log) => Get<IReadOnlyList<LogRecord>>(log);
 
-    /// <summary>The items of a list.</summary>
+    /// <summary>Returns the items of a list.</summary>
     public IReadOnlyList<Literal> ItemsOf(ListMember list) => Get<IReadOnlyList<Literal>>(list);
 
-    /// <summary>A text.</summary>
+    /// <summary>Returns the contents of a text.</summary>
     public string TextOf(TextMember text) => Get<string>(text);
 
-    /// <summary>The value of any member: a counter's sum as a text, a record's fields as a map; null for nothing, or where the type does not say.</summary>
+    /// <summary>
+    /// Returns the value of any member: a counter's total as a string, or a record's fields as a map. Returns null if the member or its type has no value.
+    /// </summary>
     public Literal? ValueOf(SpaceMember member) => PlainOf(member) switch
     {
         BigInteger sum => sum.ToString(CultureInfo.InvariantCulture),
@@ -89,7 +91,7 @@ public sealed class SpaceSnapshot
         return new(there, there.ToDictionary(member => member.Id, member => ValueFrom(settled.Member(member.Id)!)), version, settled.OpenCount);
     }
 
-    /// <summary>What a member holds as data, which can be told to another node; null for a type that has no plain value.</summary>
+    /// <summary>Returns a member's contents as plain data that can be sent to another node; null for a type that has no plain value.</summary>
     internal object? PlainOf(SpaceMember member) => _values.GetValueOrDefault(member.Id) switch
     {
         GrowSetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
@@ -105,7 +107,7 @@ public sealed class SpaceSnapshot
         throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 
-    // Folded states are immutable and share what they have; a replayed one lives in the space's actor, and only its value leaves it.
+    // Most states are immutable and can be shared. A ReplayedState belongs to the space's actor, so only its value is copied out.
     private static object? ValueFrom(MemberState state) => state switch
     {
         ReplayedState { Object: ReplicatedLog log } replayed => (IReadOnlyList<LogRecord>)[.. log.View(replayed.Version).All()],

@@ -4,13 +4,13 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Text about a space for people: conditions and operations, such as <c>stock add -1</c>, and why a transaction was not done.</summary>
-/// <remarks>Texts of peers go in as they are: whoever writes them to a terminal makes them harmless.</remarks>
+/// <summary>Formats conditions, operations and rollback reasons of a space as text for users, such as <c>stock add -1</c>.</summary>
+/// <remarks>Text from peers is included unescaped. Remove control characters before you write the result to a terminal.</remarks>
 public static class SpaceText
 {
-    /// <summary>A condition.</summary>
-    /// <param name="condition">As entries have it.</param>
-    /// <param name="nameOf">What a member with an id is called.</param>
+    /// <summary>Formats a condition.</summary>
+    /// <param name="condition">The condition in the format of the space's entries.</param>
+    /// <param name="nameOf">Returns the name of the member with an id.</param>
     public static string Condition(Literal condition, Func<string, string> nameOf)
     {
         if (condition is not Literal.Map map) return Short(condition.ToString());
@@ -21,8 +21,8 @@ public static class SpaceText
         return Short($"{nameOf(member)} {kind}{(argument is Literal.Boolean ? "" : " " + Argument(argument))}");
     }
 
-    /// <summary>An operation on a member.</summary>
-    /// <param name="name">What the member is called.</param>
+    /// <summary>Formats an operation on a member.</summary>
+    /// <param name="name">The member's name.</param>
     /// <param name="payload">The operation.</param>
     public static string Operation(string name, Literal.Map payload)
     {
@@ -36,12 +36,12 @@ public static class SpaceText
         return Short($"{name} {payload.Text("action")}{says}");
     }
 
-    /// <summary>What a condition saw: <c>12: ann</c>.</summary>
+    /// <summary>Formats the value that a condition found, such as <c>12: ann</c>.</summary>
     public static string Seen(Literal seen) => Short(Look(seen));
 
-    /// <summary>Why an entry is not live; empty if it is.</summary>
-    /// <param name="account">What became of it.</param>
-    /// <param name="nameOf">The name of the member with an id.</param>
+    /// <summary>Returns the reason why an entry was rolled back, or an empty string if the entry is in effect.</summary>
+    /// <param name="account">The explanation of the entry's verdict.</param>
+    /// <param name="nameOf">Returns the name of the member with an id.</param>
     internal static string Reason(Explanation account, Func<string, string> nameOf) => account.Verdict.Reason switch
     {
         null => "",
@@ -56,9 +56,9 @@ public static class SpaceText
         var other => other.ToString()!,
     };
 
-    /// <summary>What it means that seals contradict one another, and what to do.</summary>
-    /// <param name="sealAuthority">Key id of who sealed.</param>
-    /// <param name="seals">The seals.</param>
+    /// <summary>Returns a message that explains contradicting seals and how to recover.</summary>
+    /// <param name="sealAuthority">The key id that signed the seals.</param>
+    /// <param name="seals">The contradicting seals.</param>
     public static string Contradiction(string sealAuthority, IReadOnlyList<ContentHash> seals) =>
         $"key {sealAuthority} has sealed on branches that do not know of each other ({string.Join(", ", seals)}): "
         + "what only one of these seals made final is not final. "
@@ -66,7 +66,7 @@ public static class SpaceText
         + "Keep the identity on one machine; on another, move identity.json away, and give rights to the new one that 'hhs id' makes. "
         + "Then sync, and seal again with the one that was kept.";
 
-    /// <summary>A value: a text as it is, one field as <c>12=ann</c>, anything else as JSON.</summary>
+    /// <summary>Formats a value: a string unchanged, a map of strings as <c>12=ann</c>, and most other values as JSON.</summary>
     public static string Argument(Literal value) => value switch
     {
         Literal.String text => text.Value,
@@ -76,7 +76,7 @@ public static class SpaceText
         _ => value.ToString(),
     };
 
-    // Of each type something else: candidates are maps with a value, or without one.
+    // Each type reports the found value in its own shape. Conflict candidates are maps with an optional "value" field.
     private static string Look(Literal seen) => seen switch
     {
         Literal.Map { Count: 0 } => "(nothing)",

@@ -10,28 +10,28 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Fate of a transaction that conflicts with another one, and has lost.</summary>
+/// <summary>Specifies how a transaction is treated after it loses against a concurrent transaction.</summary>
 public enum OnConflict
 {
-    /// <summary>It is void.</summary>
+    /// <summary>The transaction is rolled back.</summary>
     Void,
-    /// <summary>It is not done either, and waits in the review for somebody to retry or dismiss it.</summary>
+    /// <summary>The transaction is rolled back, and stays in the review list until it is retried or dismissed.</summary>
     Review,
 }
 
-/// <summary>A transaction being put together: what must hold, and what is done then, in order, all or nothing.</summary>
+/// <summary>A transaction builder. It collects conditions, and operations that are applied in order and atomically if the conditions hold.</summary>
 public sealed class Transaction
 {
     private readonly List<Requirement> _require = [];
     private readonly List<SpaceOperation> _operations = [];
 
-    /// <summary>What must hold.</summary>
+    /// <summary>The conditions that must hold.</summary>
     public IReadOnlyList<Requirement> Requirements => _require;
 
-    /// <summary>What is done.</summary>
+    /// <summary>The operations, in order.</summary>
     public IReadOnlyList<SpaceOperation> Operations => _operations;
 
-    /// <summary>Asks for what must hold where the transaction is done.</summary>
+    /// <summary>Adds conditions that must hold for the transaction to take effect.</summary>
     public Transaction Require(params IReadOnlyList<Requirement> conditions)
     {
         _require.AddRange(Given.Items(conditions));
@@ -41,13 +41,13 @@ public sealed class Transaction
     /// <summary>Adds to a counter.</summary>
     public Transaction Increment(CounterMember counter, long amount = 1) => Do(counter, CounterPayloads.Add(amount));
 
-    /// <summary>Takes from a counter.</summary>
+    /// <summary>Subtracts from a counter.</summary>
     public Transaction Decrement(CounterMember counter, long amount = 1) => Do(counter, CounterPayloads.Add(checked(-amount)));
 
     /// <summary>Writes a register.</summary>
     public Transaction Set(RegisterMember register, Literal value) => Do(register, RegisterPayloads.Set(value));
 
-    /// <summary>Takes the value out of a register.</summary>
+    /// <summary>Removes the value of a register.</summary>
     public Transaction Clear(RegisterMember register) => Do(register, RegisterPayloads.Clear);
 
     /// <summary>Writes a field of a record.</summary>
@@ -68,27 +68,27 @@ public sealed class Transaction
     /// <summary>Appends a record to a log.</summary>
     public Transaction Append(LogMember log, Literal value) => Do(log, LogPayloads.Append(value));
 
-    /// <summary>Inserts into a text. The index is that before the transaction; -1 is the end.</summary>
+    /// <summary>Inserts into a text. The index refers to the text before the transaction, and -1 means the end.</summary>
     public Transaction Insert(TextMember text, int index, string inserted) => Do(OnPlaces(text, "insert", index, inserted));
 
-    /// <summary>Deletes a part of a text. The index is that before the transaction.</summary>
+    /// <summary>Deletes a range of a text. The index refers to the text before the transaction.</summary>
     public Transaction Delete(TextMember text, int index, int count) => Do(OnPlaces(text, "delete", index, count));
 
-    /// <summary>Inserts into a list. The index is that before the transaction; -1 is the end.</summary>
+    /// <summary>Inserts into a list. The index refers to the list before the transaction, and -1 means the end.</summary>
     public Transaction Insert(ListMember list, int index, params IReadOnlyList<Literal> items) =>
         Do(OnPlaces(list, "insert", [index, .. Given.Items(items)]));
 
-    /// <summary>Deletes a part of a list. The index is that before the transaction.</summary>
+    /// <summary>Deletes a range of a list. The index refers to the list before the transaction.</summary>
     public Transaction Delete(ListMember list, int index, int count) => Do(OnPlaces(list, "delete", index, count));
 
-    /// <summary>Any operation of a member, as its type's payloads have it.</summary>
+    /// <summary>Adds any operation on a member, given as a raw payload of the member's type.</summary>
     public Transaction Do(SpaceMember member, Literal.Map payload) => Do(SpaceOperation.Of(Given.NotNull(member).Id, Given.NotNull(payload)));
 
-    /// <summary>An operation of a member in the words of its type.</summary>
+    /// <summary>Adds an operation on a member, given as one of the named operations of the member's type.</summary>
     /// <param name="member">The member.</param>
     /// <param name="operation">The operation, from the type's description.</param>
-    /// <param name="arguments">What it takes.</param>
-    /// <exception cref="ArgumentException">It does not take that.</exception>
+    /// <param name="arguments">The operation's arguments.</param>
+    /// <exception cref="ArgumentException">The arguments do not fit the operation.</exception>
     public Transaction Do(SpaceMember member, TypeOperation operation, params Literal[] arguments) =>
         Given.NotNull(operation).IsOnPlaces ? Do(OnPlaces(member, operation.Word, arguments))
             : operation.Make(Given.Items(arguments)).Aggregate(this, (all, payload) => all.Do(member, payload));

@@ -4,8 +4,10 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Something that happens to a transaction after it was written.</summary>
-/// <param name="Account">Its verdict from then on: reason, what was seen, who won, what it had counted on.</param>
+/// <summary>A change to a transaction's verdict after the transaction was written.</summary>
+/// <param name="Account">
+/// The explanation of the new verdict: the reason, the values found, the winners, and the entries that the transaction relied on.
+/// </param>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(Contradicted), "contradicted")]
 [JsonDerivedType(typeof(Final), "final")]
@@ -14,22 +16,22 @@ namespace Hhs.Actors.Spaces;
 [JsonDerivedType(typeof(Voided), "voided")]
 public abstract record TransactionFate(Explanation Account)
 {
-    /// <summary>The seal authority has contradicted itself: what was final no longer is.</summary>
+    /// <summary>The seal authority has written contradicting seals, so the verdict is no longer final.</summary>
     public sealed record Contradicted(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>Its verdict stays as it is, whatever arrives, as long as the seal authority does not contradict itself.</summary>
+    /// <summary>The verdict is final. No later entry changes it, unless the seal authority writes contradicting seals.</summary>
     public sealed record Final(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>It is not done, and waits in the review for somebody to retry or dismiss it.</summary>
+    /// <summary>The transaction was rolled back, and stays in the review list until it is retried or dismissed.</summary>
     public sealed record Pending(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>It is done after all.</summary>
+    /// <summary>The transaction is in effect again.</summary>
     public sealed record Revived(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>It is not done.</summary>
+    /// <summary>The transaction was rolled back.</summary>
     public sealed record Voided(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>What happened between two accounts of one transaction, in order.</summary>
+    /// <summary>Returns the changes between two explanations of one transaction, in order.</summary>
     internal static IEnumerable<TransactionFate> Between(Explanation before, Explanation after)
     {
         if (before.IsFinal && !after.IsFinal) yield return new Contradicted(after);

@@ -4,7 +4,9 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Result of a transaction, here and now. It held where it was written; what others wrote at the same time can still undo it.</summary>
+/// <summary>
+/// The local result of a transaction. Its conditions held when it was written, but concurrent writes of other peers can still roll it back.
+/// </summary>
 public sealed class TransactionOutcome
 {
     private readonly SpaceHandle _space;
@@ -14,22 +16,22 @@ public sealed class TransactionOutcome
     /// <summary>The transaction's entry.</summary>
     public ContentHash Entry => Account.Entry;
 
-    /// <summary>The verdict on it at all that is known here.</summary>
+    /// <summary>The verdict on the transaction, based on the entries that were known locally when this outcome was created.</summary>
     public SettledVerdict Verdict => Account.Verdict;
 
-    /// <summary>Whether it is done, at all that is known here.</summary>
+    /// <summary>Whether the transaction was in effect when this outcome was created.</summary>
     public bool IsLive => Verdict.IsLive;
 
-    /// <summary>Whether that stays so, whatever arrives.</summary>
+    /// <summary>Whether the verdict is final, so that later entries cannot change it.</summary>
     public bool IsFinal => Account.IsFinal;
 
-    /// <summary>Whether it can ever be final: where nobody may seal it cannot.</summary>
+    /// <summary>Whether the verdict can ever become final. It is false if no key may seal the space.</summary>
     public bool CanBeFinal => _space.HasFinality;
 
-    /// <summary>The whole account.</summary>
+    /// <summary>The full explanation of the verdict.</summary>
     public Explanation Account { get; }
 
-    /// <summary>Changes of its fate from the time of this outcome on, until cancelled.</summary>
-    /// <remarks>Where <see cref="CanBeFinal"/>, a reader may stop at <see cref="TransactionFate.Final"/>.</remarks>
+    /// <summary>Streams the changes to the verdict since this outcome, until cancelled.</summary>
+    /// <remarks>If <see cref="CanBeFinal"/> is true, you can stop reading at <see cref="TransactionFate.Final"/>.</remarks>
     public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => _space.FatesAsync(Account, cancel);
 }

@@ -8,33 +8,35 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A counter for each key in a space, such as the stock of each article. Concurrent transactions all count while their conditions hold.</summary>
+/// <summary>
+/// A group of counters in a space, one for each key, such as the stock of each article. Concurrent transactions all apply while their conditions hold.
+/// </summary>
 /// <remarks>
-/// Each counter is a member of its own, such as <c>Stock/pen</c>. A key without one counts as 0. The node that created the space adds it with its
-/// first transaction on that key. Limits: 1,000 counters in a space; name and key have 63 characters together. Source: docs/shop.md.
+/// Each counter is a separate member, such as <c>Stock/pen</c>. A key without a counter has the total 0. The node that created the space adds the counter
+/// in its first transaction on that key. A space has at most 1,000 counters, and name and key have at most 63 characters together. Source: docs/shop.md.
 /// </remarks>
 public sealed class CountersMember
 {
     internal CountersMember(string name, NamedMembers members) => (Name, Counters) = (name, members.CountersBelow(name + Separator));
 
-    /// <summary>The name before each key.</summary>
+    /// <summary>The name of the group, which prefixes the name of each counter.</summary>
     public string Name { get; }
 
-    /// <summary>The counters by their keys, as the space had them when this was made.</summary>
+    /// <summary>The counters by key, as of the time when this instance was created.</summary>
     public IReadOnlyDictionary<string, CounterMember> Counters { get; }
 
-    /// <summary>The total of a key is no less.</summary>
-    /// <exception cref="HhsException">That cannot be a key.</exception>
+    /// <summary>Returns the condition that the total of a key is at least the given value.</summary>
+    /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
     public Requirement AtLeast(string key, long least) => Condition(key, "atLeast", least);
 
-    /// <summary>The total of a key is no more.</summary>
-    /// <exception cref="HhsException">That cannot be a key.</exception>
+    /// <summary>Returns the condition that the total of a key is at most the given value.</summary>
+    /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
     public Requirement AtMost(string key, long most) => Condition(key, "atMost", most);
 
-    /// <summary>The key of a counter with a name; null if it is none of these.</summary>
+    /// <summary>Returns the key in a counter's member name, or null if the counter is not in this group.</summary>
     internal string? KeyOf(string member) => member.StartsWith(Name + Separator, StringComparison.Ordinal) ? member[(Name.Length + 1)..] : null;
 
-    // A counter takes no 0, and a transaction needs an operation.
+    // An amount of 0 is written as +1 and -1, because a counter refuses 0 and a transaction needs an operation.
     internal Transaction Add(Transaction transaction, string key, long amount)
     {
         if (amount == 0) return Add(Add(transaction, key, 1), key, -1);
@@ -60,21 +62,21 @@ public sealed class CountersMember
     internal const string Separator = "/";
 }
 
-/// <summary>Operations and totals of a <see cref="CountersMember"/>.</summary>
+/// <summary>Extension methods that change and read the totals of a <see cref="CountersMember"/>.</summary>
 public static class SpaceCounters
 {
-    /// <summary>Adds to the total of a key. Adding 0 makes the key's counter, so that other nodes can use it.</summary>
-    /// <exception cref="HhsException">That cannot be a key.</exception>
+    /// <summary>Adds to the total of a key. Adding 0 creates the key's counter, so that other nodes can use it.</summary>
+    /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
     public static Transaction Increment(this Transaction transaction, CountersMember counters, string key, long amount = 1) =>
         Given.NotNull(counters).Add(Given.NotNull(transaction), key, amount);
 
-    /// <summary>Takes from the total of a key. Require <see cref="CountersMember.AtLeast"/> to keep it from going below 0.</summary>
-    /// <exception cref="HhsException">That cannot be a key.</exception>
+    /// <summary>Subtracts from the total of a key. To prevent a negative total, also require <see cref="CountersMember.AtLeast"/>.</summary>
+    /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
     public static Transaction Decrement(this Transaction transaction, CountersMember counters, string key, long amount = 1) =>
         transaction.Increment(counters, key, checked(-amount));
 
-    /// <summary>The total of a key; 0 for one without a counter. A total beyond the range of <see cref="long"/> shows as the end of that range.</summary>
-    /// <exception cref="HhsException">The key's counter is not in what was read.</exception>
+    /// <summary>Returns the total of a key, or 0 if the key has no counter. The total is clamped to the range of <see cref="long"/>.</summary>
+    /// <exception cref="HhsException">The key's counter is not in the snapshot.</exception>
     public static long ValueOf(this SpaceSnapshot snapshot, CountersMember counters, string key)
     {
         var counter = Given.NotNull(counters).Counters.GetValueOrDefault(Given.NotNull(key))
@@ -82,7 +84,7 @@ public static class SpaceCounters
         return counter is null ? 0 : long.CreateSaturating(snapshot.ValueOf(counter));
     }
 
-    /// <summary>The totals of the counters that were read, by their keys, as <see cref="ValueOf"/> shows them.</summary>
+    /// <summary>Returns the totals of the group's counters in the snapshot, by key. They are clamped as in <see cref="ValueOf"/>.</summary>
     public static IReadOnlyDictionary<string, long> ValuesOf(this SpaceSnapshot snapshot, CountersMember counters)
     {
         var totals = new SortedDictionary<string, long>(StringComparer.Ordinal);

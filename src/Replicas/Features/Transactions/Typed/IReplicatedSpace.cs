@@ -3,63 +3,70 @@ using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A space as a class of its members, which change together by transactions.</summary>
+/// <summary>A typed space: a class of yours declares the members, and transactions change them together.</summary>
 /// <remarks>
-/// The node that created the space adds the members that are missing. At other nodes they come by sync. Until then a call that needs them throws
-/// <see cref="HhsException"/>, which names them. Source: docs/shop.md.
+/// The node that created the space adds any missing members, and other nodes receive them by sync. Until then, a call that needs those members throws
+/// an <see cref="HhsException"/> that names them. Source: docs/shop.md.
 /// </remarks>
 /// <typeparam name="T">
-/// A class whose constructor takes the members: <c>record Shop(MapMember&lt;Article&gt; Articles, CountersMember Stock)</c>. It is made anew for each call.
+/// A class whose constructor takes the members: <c>record Shop(MapMember&lt;Article&gt; Articles, CountersMember Stock)</c>.
+/// Each call creates a new instance.
 /// </typeparam>
 public interface IReplicatedSpace<T> where T : class
 {
-    /// <summary>Does several things, all or none, where what is required holds; answers once that is durable.</summary>
-    /// <param name="build">Called once: <c>(shop, tx) => tx.Require(shop.Stock.AtLeast("pen", 1)).Decrement(shop.Stock, "pen")</c>.</param>
-    /// <param name="onConflict">Its fate if a concurrent transaction wins against it.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="TransactionRefusedException">Something that is required does not hold here.</exception>
-    /// <exception cref="HhsException">A member or a key's counter is not here yet, a limit is passed, or nothing could be stored.</exception>
+    /// <summary>Applies several operations atomically if all conditions hold, and returns the outcome once the transaction is durable.</summary>
+    /// <param name="build">
+    /// Builds the transaction, and is called once: <c>(shop, tx) => tx.Require(shop.Stock.AtLeast("pen", 1)).Decrement(shop.Stock, "pen")</c>.
+    /// </param>
+    /// <param name="onConflict">Determines how the transaction is treated if it loses against a concurrent transaction.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="TransactionRefusedException">A condition does not hold in the local copy.</exception>
+    /// <exception cref="HhsException">
+    /// A member or a key's counter has not arrived yet, a limit is exceeded, or the transaction could not be stored.
+    /// </exception>
     Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default);
 
-    /// <summary>The same with <see cref="OnConflict.Review"/>.</summary>
+    /// <summary>Applies a transaction with <see cref="OnConflict.Review"/>, and returns the outcome once the transaction is durable.</summary>
     Task<TransactionOutcome> TransactAsync(Action<T, Transaction> build, CancellationToken cancel) => TransactAsync(build, OnConflict.Review, cancel);
 
-    /// <summary>The members that the space has now, for use with the handle of <see cref="SpaceAsync"/>.</summary>
+    /// <summary>Returns the current members, for use with the handle from <see cref="SpaceAsync"/>.</summary>
     Task<T> MembersAsync(CancellationToken cancel = default);
 
     /// <summary>Reads all members at one version: <c>(shop, now) => (now.ItemOf(shop.Articles, "pen"), now.ValueOf(shop.Stock, "pen"))</c>.</summary>
     Task<TResult> ReadAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default);
 
-    /// <summary>The totals of one member by their keys: <c>shop => shop.Stock</c>.</summary>
+    /// <summary>Returns the totals of a group of counters by key. Select the group with a function such as <c>shop => shop.Stock</c>.</summary>
     Task<IReadOnlyDictionary<string, long>> ReadAsync(Func<T, CountersMember> counters, CancellationToken cancel = default);
 
-    /// <summary>The items of one map that can be read.</summary>
+    /// <summary>Returns the items of one map. Items that cannot be deserialized are omitted.</summary>
     Task<IReadOnlyDictionary<string, TItem>> ReadAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default) where TItem : notnull;
 
-    /// <summary>The items of one list; the type's default in place of one that cannot be read.</summary>
+    /// <summary>Returns the items of one list. An item that cannot be deserialized is replaced by the type's default value.</summary>
     Task<IReadOnlyList<TItem?>> ReadAsync<TItem>(Func<T, ListMember<TItem>> list, CancellationToken cancel = default) where TItem : notnull;
 
-    /// <summary>The items of one log; the type's default in place of one that cannot be read.</summary>
+    /// <summary>Returns the items of one log. An item that cannot be deserialized is replaced by the type's default value.</summary>
     Task<IReadOnlyList<TItem?>> ReadAsync<TItem>(Func<T, LogMember<TItem>> log, CancellationToken cancel = default) where TItem : notnull;
 
-    /// <summary>The rolled-back transactions of all nodes that have <see cref="OnConflict.Review"/> and no answer yet, in the settled order.</summary>
-    /// <param name="skip">How many to leave out at the beginning.</param>
-    /// <param name="most">How many at most.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>
+    /// Returns the rolled-back <see cref="OnConflict.Review"/> transactions of all nodes that have been neither retried nor dismissed, in the settled order.
+    /// </summary>
+    /// <param name="skip">The number of results to skip.</param>
+    /// <param name="most">The maximum number of results.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     Task<IReadOnlyList<LostTransaction<T>>> ReviewAsync(int skip = 0, int most = 100, CancellationToken cancel = default);
 
-    /// <summary>The first 100 of the review: now, and whenever they differ, until cancelled or the node stops.</summary>
-    /// <remarks>It waits for missing members, and follows a join.</remarks>
+    /// <summary>Streams the first 100 transactions of the review list: once now, and after each change until cancelled or the node stops.</summary>
+    /// <remarks>The stream waits for missing members. After <see cref="JoinAsync"/>, it continues with the joined space.</remarks>
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
-    /// <summary>An invitation for another node's <see cref="JoinAsync"/>. Anybody who has it can read and write.</summary>
-    /// <exception cref="HhsException">Nobody could reach the space by it.</exception>
+    /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>. Anyone who has the invitation can read and write.</summary>
+    /// <exception cref="HhsException">No guest could reach the space by the invitation.</exception>
     Task<string> InviteAsync(CancellationToken cancel = default);
 
-    /// <summary>Takes part in another node's space from now on, also after restarts. It comes when a peer that has it is connected.</summary>
-    /// <exception cref="HhsException">It is no invitation to a space, or the space that is here has transactions, which joining would hide.</exception>
+    /// <summary>Joins another node's space permanently. The data arrives when a peer that has the space is connected.</summary>
+    /// <exception cref="HhsException">The invitation is not for a space, or the local space has transactions that joining would hide.</exception>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 
-    /// <summary>The space under it: seals, changes, explanations, its id and status.</summary>
+    /// <summary>Returns the untyped handle, for seals, changes, explanations, id and status.</summary>
     Task<SpaceHandle> SpaceAsync(CancellationToken cancel = default);
 }

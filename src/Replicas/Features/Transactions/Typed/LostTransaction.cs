@@ -7,9 +7,9 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A transaction that was rolled back, and waits for somebody to retry or dismiss it.</summary>
-/// <remarks>Items that cannot be read as their type are left out. Source: docs/review.md.</remarks>
-/// <typeparam name="T">The class of the space's members.</typeparam>
+/// <summary>A transaction that was rolled back, and is waiting to be retried or dismissed.</summary>
+/// <remarks>The methods omit items that cannot be deserialized. Source: docs/review.md.</remarks>
+/// <typeparam name="T">The class that declares the space's members.</typeparam>
 public sealed class LostTransaction<T> where T : class
 {
     private readonly SpaceHandle _space;
@@ -19,33 +19,35 @@ public sealed class LostTransaction<T> where T : class
     internal LostTransaction(SpaceHandle space, T members, ReviewMessages.Lost lost, string reason, bool isOwn) =>
         (_space, _members, _lost, Reason, IsOwn) = (space, members, lost, reason, isOwn);
 
-    /// <summary>The transaction's entry, as <see cref="TransactionOutcome.Entry"/> has named it.</summary>
+    /// <summary>The transaction's entry. It equals <see cref="TransactionOutcome.Entry"/> of the original write.</summary>
     public ContentHash Entry => Account.Entry;
 
-    /// <summary>The reason in words: <c>Stock/pen atLeast 1 does not hold; seen: 0</c>.</summary>
+    /// <summary>The reason for the rollback as text, such as <c>Stock/pen atLeast 1 does not hold; seen: 0</c>.</summary>
     public string Reason { get; }
 
-    /// <summary>Whether this node's identity wrote it. Every node lists it, so let only this one tell the buyer.</summary>
+    /// <summary>Whether this node's identity wrote the transaction. Every node lists it, so check this property to notify a customer only once.</summary>
     public bool IsOwn { get; }
 
-    /// <summary>The whole account: author, conditions, operations, winners.</summary>
+    /// <summary>The full explanation: author, conditions, operations and winning transactions.</summary>
     public Explanation Account => _lost.Account;
 
-    /// <summary>The items that it would have appended to a log: <c>shop => shop.Sales</c>.</summary>
+    /// <summary>
+    /// Returns the items that the transaction would have appended to a log. Select the log with a function such as <c>shop => shop.Sales</c>.
+    /// </summary>
     public IReadOnlyList<TItem> ItemsOf<TItem>(Func<T, LogMember<TItem>> log) where TItem : notnull
     {
         var member = Given.NotNull(log)(_members);
         return Readable(member.Format, PayloadsFor(member.Log).Select(append => append["value"]).OfType<Literal>());
     }
 
-    /// <summary>The items that it would have inserted into a list.</summary>
+    /// <summary>Returns the items that the transaction would have inserted into a list.</summary>
     public IReadOnlyList<TItem> ItemsOf<TItem>(Func<T, ListMember<TItem>> list) where TItem : notnull
     {
         var member = Given.NotNull(list)(_members);
         return Readable(member.Format, PayloadsFor(member.List).SelectMany(insert => (insert["items"] as Literal.Array)?.Items.ToArray() ?? []));
     }
 
-    /// <summary>The items of a map that it would have added or changed, whole, as its author saw them afterwards.</summary>
+    /// <summary>Returns the complete map items that the transaction would have added or changed, as its author saw them after writing it.</summary>
     public IReadOnlyDictionary<string, TItem> ItemsOf<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull
     {
         var member = Given.NotNull(map)(_members);
@@ -55,7 +57,7 @@ public sealed class LostTransaction<T> where T : class
         return items;
     }
 
-    /// <summary>The amounts that it would have added to counters, by their keys. A decrement is negative.</summary>
+    /// <summary>Returns the amounts that the transaction would have added to counters, by key. A decrement is negative.</summary>
     public IReadOnlyDictionary<string, long> AmountsOf(Func<T, CountersMember> counters)
     {
         var member = Given.NotNull(counters)(_members);
@@ -68,16 +70,19 @@ public sealed class LostTransaction<T> where T : class
         return amounts;
     }
 
-    /// <summary>Does it again, on top of all that is known here. Its author and the space's creator may.</summary>
-    /// <exception cref="TransactionRefusedException">Its conditions still fail, it is live or answered by now, or it is another node's.</exception>
+    /// <summary>Retries the transaction at the latest local version. Only its author and the space's creator may do this.</summary>
+    /// <exception cref="TransactionRefusedException">
+    /// A condition still fails, or the transaction is in effect, is already resolved, or belongs to another node.
+    /// </exception>
     public async Task<TransactionOutcome> RetryAsync(CancellationToken cancel = default)
     {
         var retry = await _space.RetryAsync(Entry, cancel).ConfigureAwait(false);
-        return new(_space, await _space.ExplainAsync(retry, CancellationToken.None).ConfigureAwait(false));   // it is written by now
+        // The retry is written, so cancellation is ignored from this point on.
+        return new(_space, await _space.ExplainAsync(retry, CancellationToken.None).ConfigureAwait(false));
     }
 
-    /// <summary>Gives it up. Its author and the space's creator may.</summary>
-    /// <exception cref="TransactionRefusedException">It is live or answered by now, or it is another node's.</exception>
+    /// <summary>Dismisses the transaction. Only its author and the space's creator may do this.</summary>
+    /// <exception cref="TransactionRefusedException">The transaction is in effect, is already resolved, or belongs to another node.</exception>
     public Task DismissAsync(CancellationToken cancel = default) => _space.DismissAsync(Entry, cancel);
 
     private IEnumerable<Literal.Map> PayloadsFor(SpaceMember member) =>

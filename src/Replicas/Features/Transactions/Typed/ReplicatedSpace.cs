@@ -9,10 +9,10 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A space by its name, with the members that a class declares.</summary>
-/// <param name="name">The name.</param>
-/// <param name="objects">Where it is found.</param>
-/// <param name="ownKey">The node's key, as soon as the node runs.</param>
+/// <summary>Implements <see cref="IReplicatedSpace{T}"/>: a named space with the members that a class declares.</summary>
+/// <param name="name">The local name of the space.</param>
+/// <param name="objects">Resolves the name to an object.</param>
+/// <param name="ownKey">Returns the node's public key once the node is running.</param>
 /// <param name="shape">The declared members.</param>
 [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
 internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Func<CancellationToken, Task<PublicKey>> ownKey, SpaceShape<T> shape)
@@ -21,8 +21,8 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     private NamedObject? _named;
     private SpaceHandle? _space;
 
-    /// <summary>Makes or finds the space, and adds its members. A joined space can lack them, or not be here at all.</summary>
-    /// <exception cref="HhsException">The name, or that of a member, belongs to another type.</exception>
+    /// <summary>Creates or finds the space, and adds its members. It also succeeds if a joined space or its members have not arrived yet.</summary>
+    /// <exception cref="HhsException">The name of the space or of a member belongs to an object of another type.</exception>
     public async Task OpenAsync(CancellationToken cancel)
     {
         try
@@ -31,7 +31,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         }
         catch (HhsException refused) when (IsYetToCome(refused))
         {
-            // They come by sync.
+            // The space and its members will arrive by sync.
         }
     }
 
@@ -56,7 +56,8 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     public async Task<IReadOnlyDictionary<string, long>> ReadAsync(Func<T, CountersMember> counters, CancellationToken cancel = default)
     {
         var (space, member) = await ChooseAsync(counters, cancel).ConfigureAwait(false);
-        if (member.Counters.Count == 0) return new Dictionary<string, long>(StringComparer.Ordinal);   // asking for no members would read all
+        // Reading an empty list of members would read all members.
+        if (member.Counters.Count == 0) return new Dictionary<string, long>(StringComparer.Ordinal);
         return (await space.ReadAsync([.. member.Counters.Values], cancel).ConfigureAwait(false)).ValuesOf(member);
     }
 
@@ -85,7 +86,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         ArgumentOutOfRangeException.ThrowIfNegative(most);
         var (space, _) = await CompleteAsync(cancel).ConfigureAwait(false);
         var lost = await space.Object.AskAsync<ReviewMessages.Lost[]>(new ReviewMessages.GetLost(skip, most), null, cancel).ConfigureAwait(false);
-        // Read again, so that the members include all that the answer names.
+        // Read the members again, so that they include every member that the result refers to.
         var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
         var names = members.All.ToDictionary(member => member.Id.ToString(), member => member.Name, StringComparer.Ordinal);
         var declared = shape.Make(members);
@@ -108,7 +109,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
 
     public async Task<string> InviteAsync(CancellationToken cancel = default)
     {
-        await OpenAsync(cancel).ConfigureAwait(false);   // in a cluster this can be the first call, and the guest needs the members
+        await OpenAsync(cancel).ConfigureAwait(false);   // In a cluster this can be the first call, and the guest needs the members.
         return await (await NamedAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
     }
 
@@ -128,7 +129,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         }
         catch (ObjectNotHereException)
         {
-            // The caller can wait for it with the handle.
+            // The caller can wait for the space through the handle.
         }
         return space;
     }
@@ -141,7 +142,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         }
         catch (HhsException refused) when (IsYetToCome(refused))
         {
-            return null;   // their arrival is told, too
+            return null;   // The arrival of the space or its members triggers the query again.
         }
     }
 
@@ -152,7 +153,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         return (space, choose(shape.Make(members)));
     }
 
-    // The space, with all declared members.
+    // Returns the space and its members, after adding any declared members that are missing.
     private async Task<(SpaceHandle Space, NamedMembers Members)> CompleteAsync(CancellationToken cancel)
     {
         var space = await HandleAsync(cancel).ConfigureAwait(false);
@@ -162,7 +163,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         return (space, await members.AddAsync(space, missing, Advice, cancel).ConfigureAwait(false));
     }
 
-    // A join gives the name to another space, so each call looks again.
+    // Resolve the name on each call, because a join assigns the name to another space.
     private async Task<SpaceHandle> HandleAsync(CancellationToken cancel)
     {
         var target = await (await NamedAsync(cancel).ConfigureAwait(false)).OpenAsync(cancel).ConfigureAwait(false);

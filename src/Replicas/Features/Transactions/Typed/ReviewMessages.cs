@@ -8,10 +8,12 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Queries for the review of a typed space.</summary>
+/// <summary>Queries for the review list of a typed space, which holds its rolled-back transactions.</summary>
 internal static class ReviewMessages
 {
-    /// <summary>The transactions that wait for an answer, without those of <see cref="OnConflict.Void"/>; answers a list of <see cref="Lost"/>.</summary>
+    /// <summary>
+    /// A query for the transactions to retry or dismiss, except those with <see cref="OnConflict.Void"/>. It returns a list of <see cref="Lost"/>.
+    /// </summary>
     public sealed record GetLost(int Skip, int Most) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
@@ -21,7 +23,7 @@ internal static class ReviewMessages
             return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
         }
 
-        // A put writes only the properties that differ. The whole item is read at the transaction's own version, where it is live.
+        // A put writes only the changed properties. So the complete item is read at the transaction's own version, where the transaction is in effect.
         private static Lost LostOf(ReplicatedSpace space, Settlement now, int entry)
         {
             var account = now.Explain(space.Scope.Log.HashOf(entry))!;
@@ -39,7 +41,9 @@ internal static class ReviewMessages
         private static string? KeyOf(string field) => StoredItem.Of(field).Key;
     }
 
-    /// <summary>Tells true when the review or the members may differ. An ordinary transaction tells nothing.</summary>
+    /// <summary>
+    /// A subscription that reports true when the review list or the members may have changed. It reports nothing for an ordinary transaction.
+    /// </summary>
     public sealed record Touched : IObjectDelta
     {
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)

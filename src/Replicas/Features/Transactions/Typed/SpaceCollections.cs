@@ -9,37 +9,37 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Members of a space that hold items of an app's own types: adding and finding them, changing them by transactions, reading them.</summary>
-/// <remarks>Where a <c>type</c> is asked for: what a source generator has made for it; null to look at it by reflection.</remarks>
+/// <summary>Extension methods that add, find, change and read the typed maps, lists and logs of a space.</summary>
+/// <remarks>A <c>type</c> parameter takes the source-generated JSON metadata of the item type. Pass null to use reflection.</remarks>
 public static class SpaceCollections
 {
-    /// <summary>Adds a map.</summary>
+    /// <summary>Adds a typed map to the space.</summary>
     /// <param name="space">The space.</param>
-    /// <param name="name">Its name.</param>
-    /// <param name="type">See above.</param>
-    /// <param name="requires">The capability that each action (<c>set</c>, <c>remove</c>) takes, in a space with capabilities.</param>
+    /// <param name="name">The name of the map.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type; null to use reflection.</param>
+    /// <param name="requires">In a space with permissions, the permission that each action (<c>set</c>, <c>remove</c>) needs.</param>
     public static async Task<MapMember<T>> AddMapAsync<T>(
         this SpaceHandle space,
         string name,
         JsonTypeInfo<T>? type = null,
         IReadOnlyDictionary<string, string>? requires = null) where T : notnull
     {
-        var format = MapMember<T>.Checked(new(type));   // before the member is there for good
+        var format = MapMember<T>.Checked(new(type));   // Check the item type first, because a member cannot be removed.
         return new(await space.AddRecordAsync(name, requires: requires).ConfigureAwait(false), format);
     }
 
-    /// <summary>Adds a list (actions <c>insert</c>, <c>delete</c>, <c>move</c>).</summary>
+    /// <summary>Adds a typed list. Its actions in <paramref name="requires"/> are <c>insert</c>, <c>delete</c> and <c>move</c>.</summary>
     public static async Task<ListMember<T>> AddListAsync<T>(
         this SpaceHandle space,
         string name,
         JsonTypeInfo<T>? type = null,
         IReadOnlyDictionary<string, string>? requires = null) where T : notnull
     {
-        var format = new ItemSerializer<T>(type).ForListOfSpace();   // before the member is there for good
+        var format = new ItemSerializer<T>(type).ForListOfSpace();   // Check the item type first, because a member cannot be removed.
         return new(await space.AddListAsync(name, requires).ConfigureAwait(false), format);
     }
 
-    /// <summary>Adds a log (action <c>append</c>).</summary>
+    /// <summary>Adds a typed log. Its action in <paramref name="requires"/> is <c>append</c>.</summary>
     public static async Task<LogMember<T>> AddLogAsync<T>(
         this SpaceHandle space,
         string name,
@@ -47,26 +47,28 @@ public static class SpaceCollections
         IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
         new(await space.AddLogAsync(name, requires).ConfigureAwait(false), new(type));
 
-    /// <summary>The map with a name.</summary>
-    /// <exception cref="HhsException">There is none, or several.</exception>
+    /// <summary>Returns the typed map with the given name.</summary>
+    /// <exception cref="HhsException">No member matches, or several members match.</exception>
     public static async Task<MapMember<T>> MapAsync<T>(this SpaceHandle space, string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         new(await space.MemberAsync<RecordMember>(name).ConfigureAwait(false), new(type));
 
-    /// <summary>The list with a name.</summary>
-    /// <exception cref="HhsException">There is none, or several.</exception>
+    /// <summary>Returns the typed list with the given name.</summary>
+    /// <exception cref="HhsException">No member matches, or several members match.</exception>
     public static async Task<ListMember<T>> ListAsync<T>(this SpaceHandle space, string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         new(await space.MemberAsync<ListMember>(name).ConfigureAwait(false), new(type));
 
-    /// <summary>The log with a name.</summary>
-    /// <exception cref="HhsException">There is none, or several.</exception>
+    /// <summary>Returns the typed log with the given name.</summary>
+    /// <exception cref="HhsException">No member matches, or several members match.</exception>
     public static async Task<LogMember<T>> LogAsync<T>(this SpaceHandle space, string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         new(await space.MemberAsync<LogMember>(name).ConfigureAwait(false), new(type));
 
-    /// <summary>Writes those properties of an item that differ, or adds it.</summary>
+    /// <summary>Adds an item, or writes the changed properties if the item exists.</summary>
     public static Transaction Put<T>(this Transaction transaction, MapMember<T> map, string key, T item) where T : notnull =>
         transaction.Do(new SpaceOperation(map.Record.Id, new PutItem(map.Format.Write(key, item), map.Format.IsWhole)));
 
-    /// <summary>Writes one property of an item that is there: <c>Set(products, "pen", p => p.Stock, 4)</c>. Require that, if it matters.</summary>
+    /// <summary>
+    /// Writes one property of an existing item: <c>Set(products, "pen", p => p.Stock, 4)</c>. To ensure that the item exists, also require <c>Has(key)</c>.
+    /// </summary>
     public static Transaction Set<T, TValue>(
         this Transaction transaction,
         MapMember<T> map,
@@ -84,11 +86,11 @@ public static class SpaceCollections
     public static Transaction Remove<T>(this Transaction transaction, MapMember<T> map, string key) where T : notnull =>
         transaction.Remove(map.Record, StoredItem.Field(Given.NotNull(key), ""));
 
-    /// <summary>Inserts items into a list. The index is that before the transaction; -1 is the end.</summary>
+    /// <summary>Inserts items into a list. The index refers to the list before the transaction, and -1 means the end.</summary>
     public static Transaction Insert<T>(this Transaction transaction, ListMember<T> list, int index, params IReadOnlyList<T> items) where T : notnull =>
         transaction.Insert(list.List, index, [.. items.Select(list.Format.Write)]);
 
-    /// <summary>Deletes items of a list. The index is that before the transaction.</summary>
+    /// <summary>Deletes items from a list. The index refers to the list before the transaction.</summary>
     public static Transaction Delete<T>(this Transaction transaction, ListMember<T> list, int index, int count) where T : notnull =>
         transaction.Delete(list.List, index, count);
 
@@ -96,7 +98,7 @@ public static class SpaceCollections
     public static Transaction Append<T>(this Transaction transaction, LogMember<T> log, T item) where T : notnull =>
         transaction.Append(log.Log, log.Format.Write(item));
 
-    /// <summary>The items of a map that can be read.</summary>
+    /// <summary>Returns the items of a map. Items that cannot be deserialized are omitted.</summary>
     public static IReadOnlyDictionary<string, T> ItemsOf<T>(this SpaceSnapshot snapshot, MapMember<T> map) where T : notnull
     {
         var items = new Dictionary<string, T>(StringComparer.Ordinal);
@@ -105,23 +107,25 @@ public static class SpaceCollections
         return items;
     }
 
-    /// <summary>An item of a map; the type's default where there is none.</summary>
-    /// <exception cref="HhsException">It cannot be read.</exception>
+    /// <summary>Returns an item of a map, or the type's default value if the key is not in the map.</summary>
+    /// <exception cref="HhsException">The item cannot be deserialized.</exception>
     public static T? ItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull
     {
         var fields = snapshot.FieldsOf(map.Record).Where(field => StoredItem.Of(field.Name).Key == key);
         return ItemsAmong([.. fields], map).FirstOrDefault() is { } item ? map.Format.Read(item) : default;
     }
 
-    /// <summary>The items of a list; the type's default in place of one that cannot be read.</summary>
+    /// <summary>Returns the items of a list. An item that cannot be deserialized is replaced by the type's default value.</summary>
     public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, ListMember<T> list) where T : notnull =>
         [.. snapshot.ItemsOf(list.List).Select(item => list.Format.ReadOrDefault(item))];
 
-    /// <summary>The items of a log; the type's default in place of one that cannot be read.</summary>
+    /// <summary>Returns the items of a log. An item that cannot be deserialized is replaced by the type's default value.</summary>
     public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, LogMember<T> log) where T : notnull =>
         [.. snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(log.Format.Versioned(record)))];
 
-    /// <summary>The operations that make an item of what the map has. Each property has a field, so that conditions can be about it.</summary>
+    /// <summary>
+    /// Builds the operations that turn the stored item into the given item. Each property gets its own field, so that conditions can refer to it.
+    /// </summary>
     private sealed record PutItem(StoredItem Item, bool IsWhole) : SpaceOperation.Edit
     {
         public override IEnumerable<Literal.Map> Make(MemberState state)
@@ -129,7 +133,7 @@ public static class SpaceCollections
             if (state is not RecordState record) throw new ArgumentException("the member is of another type");
             ItemFields.RequireNoAttachment(Item);
             var now = new ItemFields(record.Candidates, Item.Key, [.. PropertiesOf(record, Item.Key)]);
-            // A type names all its properties, a dictionary only those that are there.
+            // A class lists all its properties. A dictionary lists only the present properties, so the other properties are removed.
             foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? Item.WithoutOthers(now.Names) : Item]))
             {
                 var fields = new List<(string, Literal)>();
@@ -139,7 +143,7 @@ public static class SpaceCollections
         }
     }
 
-    /// <summary>The operation that writes a property, as the map has it spelled.</summary>
+    /// <summary>Builds the operation that writes one property, using the spelling of the name that the map already stores.</summary>
     private sealed record SetProperty(string Key, string Name, Literal Value) : SpaceOperation.Edit
     {
         public override IEnumerable<Literal.Map> Make(MemberState state)

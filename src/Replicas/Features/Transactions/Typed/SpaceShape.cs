@@ -16,21 +16,22 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Collections;
 
+/// <summary>Constants that all <see cref="SpaceShape{T}"/> types share.</summary>
 internal static class SpaceShape
 {
     public const string NeedsReflection = "A space's class is read by reflection. In a trimmed app, use the SpaceHandle of SpaceAsync(name).";
 }
 
-/// <summary>Members that an app's class declares by the parameters of its constructor.</summary>
+/// <summary>The members of a space that an app's class declares through its constructor parameters.</summary>
 [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
 internal sealed class SpaceShape<T> where T : class
 {
     private readonly ConstructorInfo _constructor;
     private readonly JsonSerializerContext? _types;
-    private readonly (string[] Names, Kind Kind)[] _declared;   // the present name, then the former ones
+    private readonly (string[] Names, Kind Kind)[] _declared;   // Names holds the current name, followed by the former names.
 
-    /// <param name="types">A source generator's metadata for the items; null for reflection.</param>
-    /// <exception cref="ArgumentException">The class declares no members, or something else among them.</exception>
+    /// <param name="types">The source-generated JSON metadata of the item types; null to use reflection.</param>
+    /// <exception cref="ArgumentException">The class declares no members, or a constructor parameter is not a member.</exception>
     public SpaceShape(JsonSerializerContext? types)
     {
         _types = types;
@@ -39,35 +40,35 @@ internal sealed class SpaceShape<T> where T : class
         _declared = [.. _constructor.GetParameters().Select(parameter => (NamesOf(parameter), KindOf(parameter)))];
     }
 
-    /// <summary>Names and create payloads of the declared members that a space lacks.</summary>
+    /// <summary>Returns the names and create payloads of the declared members that a space lacks.</summary>
     public IReadOnlyList<(string Name, Literal.Map Create)> MissingIn(NamedMembers members) =>
     [
         .. _declared.Where(member => member.Kind.Create is not null && !member.Names.Any(members.Has))
             .Select(member => (member.Names[0], member.Kind.Create!(member.Names[0]))),
     ];
 
-    /// <summary>Checks the members that are there. A version of the app that cannot start is to add none.</summary>
-    /// <exception cref="Node.HhsException">A member is of another type.</exception>
+    /// <summary>Checks the types of the existing members, so that an incompatible version of the app fails before it adds any member.</summary>
+    /// <exception cref="Node.HhsException">A member has a different type.</exception>
     public void Check(NamedMembers members)
     {
         foreach (var (names, kind) in _declared.Where(member => member.Names.Any(members.Has))) kind.Make(NameIn(members, names, kind), members);
     }
 
-    /// <summary>The class, made of the members of a space that lacks none.</summary>
-    /// <exception cref="Node.HhsException">A member is of another type.</exception>
+    /// <summary>Creates an instance of the class from a space that has all declared members.</summary>
+    /// <exception cref="Node.HhsException">A member has a different type.</exception>
     public T Make(NamedMembers members)
     {
         object[] arguments = [.. _declared.Select(member => member.Kind.Make(NameIn(members, member.Names, member.Kind), members))];
         return (T)_constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 
-    // The oldest name that is there: all versions of the app then write to one member.
+    // Prefer the oldest name that exists in the space, so that all versions of the app write to the same member.
     private static string NameIn(NamedMembers members, string[] names, Kind kind) => names.Length == 1 ? names[0]
         : names.LastOrDefault(name => kind.Create is null ? members.CountersBelow(name + CountersMember.Separator).Count > 0 : members.Has(name), names[0]);
 
     private static string[] NamesOf(ParameterInfo parameter)
     {
-        const int UnitsMax = SpaceFormats.NameUnitsMax - 2;   // a counter needs a separator and a key, too
+        const int UnitsMax = SpaceFormats.NameUnitsMax - 2;   // A counter's name also needs a separator and a key of at least one character.
         if (parameter.Name!.Length > UnitsMax) throw Wrong(parameter, $"has a name of more than {UnitsMax} characters");
         var former = parameter.GetCustomAttribute<FormerNamesAttribute>() ?? typeof(T).GetProperty(parameter.Name)?.GetCustomAttribute<FormerNamesAttribute>();
         return [parameter.Name, .. former?.Names ?? []];
@@ -110,9 +111,9 @@ internal sealed class SpaceShape<T> where T : class
 
     private static ArgumentException Wrong(ParameterInfo parameter, string why) => new($"{typeof(T).Name}.{parameter.Name} {why}");
 
-    /// <summary>Kind of a constructor's parameter.</summary>
-    /// <param name="Create">The create payload by a seed; null for counters, which come with their keys.</param>
-    /// <param name="Make">The argument, by the member's name.</param>
+    /// <summary>Describes how to create and bind one kind of constructor parameter.</summary>
+    /// <param name="Create">Builds the create payload from a seed; null for a group of counters, whose members are added key by key.</param>
+    /// <param name="Make">Builds the constructor argument from the member's name.</param>
     private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make);
 
     private static readonly Dictionary<Type, string> Typed = new()

@@ -5,25 +5,25 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A map of items of an app's own type in a space.</summary>
-/// <remarks>Conditions name a property as your class spells it. Source: docs/transactions.md.</remarks>
+/// <summary>A map in a space whose items have your own type.</summary>
+/// <remarks>Conditions use the spelling that a property has in your class. Source: docs/transactions.md.</remarks>
 public sealed class MapMember<T> where T : notnull
 {
     internal MapMember(RecordMember record, ItemSerializer<T> format) => (Record, Format) = (record, Checked(format));
 
-    /// <summary>The record under it.</summary>
+    /// <summary>The untyped record that stores the map.</summary>
     public RecordMember Record { get; }
 
     internal ItemSerializer<T> Format { get; }
 
-    /// <summary>There is an item with the key.</summary>
+    /// <summary>Returns the condition that the map has an item with the key.</summary>
     public Requirement Has(string key) => Record.IsPresent(StoredItem.Field(Given.NotNull(key), ""));
 
-    /// <summary>There is no item with the key.</summary>
+    /// <summary>Returns the condition that the map has no item with the key.</summary>
     public Requirement Lacks(string key) => Record.IsAbsent(StoredItem.Field(Given.NotNull(key), ""));
 
-    /// <summary>A property of an item has a value: <c>Is("12", seat => seat.Row, 3)</c>.</summary>
-    /// <remarks>Decimals and moments compare as in C#: 0 is 0.00, and the time zone does not count. Writing 0.0 over 0.00 is still a change.</remarks>
+    /// <summary>Returns the condition that a property of an item equals a value: <c>Is("12", seat => seat.Row, 3)</c>.</summary>
+    /// <remarks>Decimals and times compare as in C#: 0 equals 0.00, and the time zone is ignored. Writing 0.0 over 0.00 is still a change.</remarks>
     public Requirement Is<TValue>(string key, Expression<Func<T, TValue>> property, TValue value)
     {
         var (names, write) = Format.Property(property);
@@ -31,8 +31,10 @@ public sealed class MapMember<T> where T : notnull
         return EqualValues.Note(Record.Is(StoredItem.Field(Given.NotNull(key), names[0]), wanted), Format.PatternOf(names[0], value, wanted));
     }
 
-    /// <summary>The item is there, and all its properties are as in a form. Its <see cref="VersionAttribute"/> does not count.</summary>
-    /// <remarks>Values compare as for one property. Source: docs/forms.md.</remarks>
+    /// <summary>
+    /// Returns the condition that the item exists and all its properties equal those of the given item, such as the item that a form loaded.
+    /// </summary>
+    /// <remarks>Values compare as in the condition on one property. A <see cref="VersionAttribute"/> is ignored. Source: docs/forms.md.</remarks>
     public Requirement Is(string key, T item)
     {
         var form = Format.Write(key, item);
@@ -47,7 +49,10 @@ public sealed class MapMember<T> where T : notnull
         return SameItem.Of(Record, key, form.Itself!, [.. properties], Format.IsWhole);
     }
 
-    /// <summary>The format, if a map of a space can have such items. A transaction overwrites a number, so additions would be lost.</summary>
+    /// <summary>
+    /// Returns the serializer if its items are allowed in a map of a space.
+    /// Counter properties are not, because a transaction would overwrite concurrent increments.
+    /// </summary>
     /// <exception cref="HhsException">The items have a <see cref="CounterAttribute"/>.</exception>
     internal static ItemSerializer<T> Checked(ItemSerializer<T> format)
     {
@@ -56,20 +61,20 @@ public sealed class MapMember<T> where T : notnull
     }
 }
 
-/// <summary>A list of items of an app's own type in a space. They are whole: to change one, delete it and insert another.</summary>
+/// <summary>A list in a space whose items have your own type. Items cannot be edited in place: delete an item and insert its replacement.</summary>
 public sealed class ListMember<T> where T : notnull
 {
     internal ListMember(ListMember list, ItemSerializer<T> format) => (List, Format) = (list, format.ForListOfSpace());
 
-    /// <summary>The list under it.</summary>
+    /// <summary>The untyped list that stores the items.</summary>
     public ListMember List { get; }
 
     internal ItemSerializer<T> Format { get; }
 
-    /// <summary>The number of items is within bounds.</summary>
+    /// <summary>Returns the condition that the number of items is within the given bounds.</summary>
     public Requirement Length(int min, int max) => List.Length(min, max);
 
-    /// <summary>The item at an index.</summary>
+    /// <summary>Returns the condition that the item at an index equals the given item.</summary>
     public Requirement ElementAt(int index, T item)
     {
         var wanted = Format.Write(item);
@@ -77,16 +82,16 @@ public sealed class ListMember<T> where T : notnull
     }
 }
 
-/// <summary>A log of items of an app's own type in a space.</summary>
+/// <summary>A log in a space whose items have your own type.</summary>
 public sealed class LogMember<T> where T : notnull
 {
     internal LogMember(LogMember log, ItemSerializer<T> format) => (Log, Format) = (log, format);
 
-    /// <summary>The log under it.</summary>
+    /// <summary>The untyped log that stores the items.</summary>
     public LogMember Log { get; }
 
     internal ItemSerializer<T> Format { get; }
 
-    /// <summary>The number of items is within bounds.</summary>
+    /// <summary>Returns the condition that the number of items is within the given bounds.</summary>
     public Requirement Length(int min, int max) => Log.Length(min, max);
 }
