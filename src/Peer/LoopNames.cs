@@ -90,8 +90,8 @@ internal sealed class LoopNames(LoopPeer peer)
     {
         Check(name);
         if (IsTaken(name, id))
-            throw HhsException.Invalid($"'{name}' is the name of another object here, which has been written: take another name. "
-                + $"With an invitation, a call such as hhs.map('{name}', {{ invitation }}) finds a free one");
+            throw HhsException.Invalid($"'{name}' is already the name of another object that has data: choose another name. "
+                + $"With an invitation, a call such as hhs.map('{name}', {{ invitation }}) finds a free name");
     }
 
     private string GiveFree(string wanted, ContentHash id)

@@ -8,7 +8,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -107,7 +106,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     public IJournal Journal { get; }
 
-    /// <summary>Maintains the keys of private objects that are not open, and ends their expired invitations.</summary>
+    /// <summary>Maintains the keys of private objects that are not open, and closes their invitations.</summary>
     public KeyMaintenance Owed => Device.Owed;
 
     /// <summary>The data types that this peer knows.</summary>
@@ -493,7 +492,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     private Device NewDevice(PeerEnvironment environment)
     {
-        void Note(Exception failure) => Noted?.Invoke($"attachments are seen to later: {failure.Message}");
+        void Note(Exception failure) => Noted?.Invoke($"attachment maintenance failed, and will be retried: {failure.Message}");
         void Post(Action work) => Loop.Post(work);
         return new(this, new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DeleteAsync, Note)
         {

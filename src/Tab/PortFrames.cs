@@ -52,7 +52,7 @@ internal sealed partial class PortFrames : IFrames
         }
         its._arrived.Writer.TryWrite(frame);
         // A browser has no back-pressure for receiving, so close the connection to limit the memory. The buffered frames are still processed.
-        if (Interlocked.Add(ref its._unread, frame.Length) > UnreadBytesMax) its.Close("more has come than can be judged");
+        if (Interlocked.Add(ref its._unread, frame.Length) > UnreadBytesMax) its.Close("data arrives faster than it can be processed");
     }
 
     public Task SendAsync(ReadOnlyMemory<byte> frame)

@@ -14,7 +14,7 @@ internal sealed partial class WorkerKey : IKeyFile
 
     public byte[] Read() => Bytes();
 
-    public void Write(byte[] key) => throw new JournalException(JournalFault.Unwritable, "the page has no file for a new recovery phrase: load it again");
+    public void Write(byte[] key) => throw new JournalException(JournalFault.Unwritable, "the page has no file for a new recovery phrase: reload it");
 
     public void Erase() => EraseSoon();
 

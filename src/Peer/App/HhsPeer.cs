@@ -9,7 +9,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -358,7 +357,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     }
 
     private string? NotOfServer(string? name) => name is not null && _ofServer.ContainsKey(name)
-        ? throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is the server's, and takes no invitation: join with a private collection"))
+        ? throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' belongs to the server, and takes no invitation: join with a private collection"))
         : name;
 
     private async Task<Device> DeviceAsync(CancellationToken cancel) =>
@@ -477,7 +476,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     {
         if (!PeerAddress.TryParse(text.Trim(), out var address, out string why)) throw new ArgumentException(why);
         if (address.Endpoint.Scheme is "ws" or "wss") return address;
-        throw new ArgumentException($"'{text}' cannot be dialled: an app takes ws:// and wss://");
+        throw new ArgumentException($"'{text}' cannot be dialled: an app supports only ws:// and wss://");
     }
 
     private const string WhyNobody = "an invitation would not work: no connected peer has the object. Name a relay in Peers or Via, and look at Connections";

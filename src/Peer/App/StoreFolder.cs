@@ -9,7 +9,7 @@ namespace Hhs.Peer.App;
 internal sealed class StoreFolder(string given)
 {
     private readonly string _path = Path.GetFullPath(HomeFolder.Resolve(given)
-        ?? throw new JournalException(JournalFault.Unwritable, $"There is no home folder for {given}: give the whole path."));
+        ?? throw new JournalException(JournalFault.Unwritable, $"There is no home folder for {given}: give an absolute path."));
 
     private string Records => Path.Join(_path, RecordsName);
 
@@ -33,8 +33,8 @@ internal sealed class StoreFolder(string given)
             store.RecoveryKey = new StoreKeyFile(KeyFile.In(_path)!, store);
             if (store.Quarantine.Count > 0) warn(DamageWarning(store.Quarantine));
             if (store.Quarantine.Count > 0 && !store.TryGetSetting(StoreKeys.Identity, out _))
-                warn("The device's key is lost, and it gets a new one. Private data needs the recovery phrase, in a new folder.");
-            if (files[0].Length < length) warn($"The end of {Records} is dropped: a crash has cut a write off before it returned, or the file is damaged.");
+                warn("The device's key is lost, so a new key is generated. To read your private data again, use the recovery phrase in a new folder.");
+            if (files[0].Length < length) warn($"The end of {Records} was discarded: a crash interrupted a write before it returned, or the file is damaged.");
             new PersonSetting(store).Tidy(warn);
             return store;
         }
@@ -71,7 +71,7 @@ internal sealed class StoreFolder(string given)
     {
         // A quarantine record without an entry id can stand for many changes.
         string bound = quarantine.Any(record => record.Entry is null) ? "at least " : "";
-        return $"{Records} is damaged. Missing changes: {bound}{quarantine.Count}. They come again from a peer that has them.";
+        return $"{Records} is damaged. Missing changes: {bound}{quarantine.Count}. They will be fetched again from a peer that has them.";
     }
 
     private JournalException Explained(Exception failure) => failure switch

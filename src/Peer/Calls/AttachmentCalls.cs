@@ -28,7 +28,7 @@ internal static class AttachmentCalls
     public static async Task<Literal> AddAsync(Call call, Stream file, Action<double> tell, CancellationToken cancel)
     {
         var (name, type) = (call.Text("name"), call.TextOrNothing("type"));
-        if (SafeNames.LastPart(name).Length == 0) throw Call.Wrong("name", "is to be that of a file, such as photo.jpg");
+        if (SafeNames.LastPart(name).Length == 0) throw Call.Wrong("name", "is to be a file name, such as photo.jpg");
         if (type?.Length > Attachment.TypeUnitsMax) throw Call.Wrong("type", $"has more than {Attachment.TypeUnitsMax} characters");
         var writer = new AttachmentWriter(call.Peer, call.Peer.Replicas.Random) { PiecesAtOnce = PiecesAtOnce };
         var added = await writer.AddAsync(file, name, type, preview: null, new Percents(file.Length, tell), cancel).ConfigureAwait(false);
@@ -105,7 +105,7 @@ internal static class AttachmentCalls
 
     private static Attachment AttachmentOf(Call call) => Attachment.TryRead(call.Value("attachment"), out var attachment)
         ? attachment
-        : throw Call.Wrong("attachment", "is no reference to an attachment, as hhs.attach answers it");
+        : throw Call.Wrong("attachment", "is not a reference to an attachment, as hhs.attach returns it");
 
     // Reports each new whole percent, synchronously and in order. The page itself reports 100 percent.
     private sealed class Percents(long size, Action<double> tell) : IProgress<long>

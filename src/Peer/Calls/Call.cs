@@ -93,10 +93,10 @@ internal sealed class Call(LoopPeer peer, Literal.Map arguments)
 
     public static ContentHash Parse(string text) => ContentHash.TryParse(text, out var id)
         ? id
-        : throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(text)}' is no id: 44 characters of Base64"));
+        : throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(text)}' is not an id, which has 44 characters of Base64"));
 
     private static KeyId KeyOf(string name, string text) =>
-        KeyId.TryParse(text, out var key) ? key : throw Wrong(name, "is no key id: 44 characters of Base64");
+        KeyId.TryParse(text, out var key) ? key : throw Wrong(name, "is not a key id, which has 44 characters of Base64");
 
     public static HhsException Wrong(string name, string why) => new(new(RejectCode.InvalidOperation, $"'{name}' {why}"));
 }

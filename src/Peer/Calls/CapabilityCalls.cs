@@ -28,5 +28,5 @@ internal static class CapabilityCalls
     ];
 
     private static PublicKey KeyOf(Call call) =>
-        PublicKey.TryDecodeBase64(call.Text("publicKey"), out var key, out var why) ? key : throw Call.Wrong("publicKey", $"is none: {why.Detail}");
+        PublicKey.TryDecodeBase64(call.Text("publicKey"), out var key, out var why) ? key : throw Call.Wrong("publicKey", $"is not a public key: {why.Detail}");
 }

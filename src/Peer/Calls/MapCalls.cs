@@ -61,7 +61,7 @@ internal static class MapCalls
             // The result shows a missing or unchanged item, so those cases are not errors.
             // A plain value needs an error, because the result would not show it.
             if (await StoredAsync(call).ConfigureAwait(false) is { } item && (item.Itself is not Literal.Boolean { Value: true } || IsNull(item)))
-                throw Call.Wrong(Reject.Excerpt(add.Key), "is a plain value: only properties add up, as in { count: 1 }");
+                throw Call.Wrong(Reject.Excerpt(add.Key), "is a plain value: only properties can be incremented, as in { count: 1 }");
         }
         return await GetAsync(call).ConfigureAwait(false);
     }

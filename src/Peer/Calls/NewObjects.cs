@@ -46,7 +46,7 @@ internal static class NewObjects
         if (!call.Has("governedBy")) return call.Has("requires") ? throw Call.Wrong("requires", "needs 'governedBy', or anybody could write") : null;
         var requires = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, value) in call.Map("requires").Entries)
-            requires.Add(key, value is Literal.String text ? text.Value : throw Call.Wrong("requires", "is to have texts"));
+            requires.Add(key, value is Literal.String text ? text.Value : throw Call.Wrong("requires", "is to have only texts as values"));
         return new(call.Id("governedBy").ToString(), requires, [], RefAdvanceCreators: true);
     }
 }

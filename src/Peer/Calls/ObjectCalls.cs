@@ -44,7 +44,7 @@ internal static class ObjectCalls
 
     private static async Task<Literal> DropAsync(Call call)
     {
-        if (call.Has("path")) throw Call.Wrong("path", "is of a nested object: remove it from what holds it");
+        if (call.Has("path")) throw Call.Wrong("path", "names a nested object: remove it from its parent instead");
         var id = call.Id("id");
         return await Told.DoneAsync(call.Flag("ifSynced") ? call.Peer.Device.DropIfSyncedAsync(id) : call.Peer.DropAsync(id)).ConfigureAwait(false);
     }
@@ -103,7 +103,7 @@ internal static class ObjectCalls
         string[] shown = [.. call.Texts("entries")];
         var conflicts = await handle.ConflictsAsync(null, default).ConfigureAwait(false);
         var conflict = conflicts.FirstOrDefault(c => c.Subject == call.Text("subject") && c.Candidates.Select(one => one.Entry.ToString()).SequenceEqual(shown))
-            ?? throw Call.Wrong("subject", "has no such conflict any more: look again");
+            ?? throw Call.Wrong("subject", "has no such conflict any more: read the conflicts again");
         return await Told.EntryAsync(handle.ResolveAsync(conflict, call.Number("choice"))).ConfigureAwait(false);
     }
 

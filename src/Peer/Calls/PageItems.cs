@@ -21,7 +21,7 @@ internal sealed class PageItems(Call call)
         {
             CheckName("item", name);
             if (value.Equals(ItemJson.Absent))
-                throw Call.Wrong("item", $"has in '{Reject.Excerpt(name)}' an object with nothing but 'absent' in it, which stands for what is not there");
+                throw Call.Wrong("item", $"has in '{Reject.Excerpt(name)}' an object with only the property 'absent', which is reserved for missing values");
         }
         bool hasVersion = VersionIn is not null && item.Has(VersionIn);
         return new(key, true, hasVersion ? Literal.Map.FromPairs([.. item.Entries.ToArray().Where(property => property.Key != VersionIn)]) : item);

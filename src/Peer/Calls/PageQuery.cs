@@ -18,7 +18,7 @@ internal sealed class PageQuery(Call call)
         foreach (var (name, _) in given.Entries)
         {
             if (name is "where" or "orderBy" or "after" or "skip" or "take") continue;
-            throw Call.Wrong(Reject.Excerpt(name), "is no part of a query, which has where, orderBy, after, skip and take. Conditions go into where");
+            throw Call.Wrong(Reject.Excerpt(name), "is not part of a query, which has where, orderBy, after, skip and take. Conditions go into where");
         }
         var parts = new Call(call.Peer, given);
         var query = new ItemQuery(
@@ -61,7 +61,7 @@ internal sealed class PageQuery(Call call)
         "$lte" => ItemCondition.Of(field, ItemTest.AtMost, Bound(place, value)),
         "$in" => ItemCondition.Of(field, ItemTest.In, Scalars(place, value)),
         "$startsWith" => ItemCondition.Of(field, ItemTest.StartsWith, value as Literal.String ?? throw Call.Wrong(place, "is to be a text")),
-        _ => throw Call.Wrong(place, $"is no comparison: there are {Comparisons}. A nested property is written as 'address.city'"),
+        _ => throw Call.Wrong(place, $"is not a comparison: use one of {Comparisons}. A nested property is written as 'address.city'"),
     };
 
     private static Literal Scalar(string place, Literal value) =>

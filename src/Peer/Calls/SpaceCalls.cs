@@ -15,7 +15,7 @@ internal static class SpaceCalls
     [
         Once("space.add", async call =>
         {
-            if (call.Flag("private")) throw Call.Wrong("private", "is of objects alone, and not of members of a space");
+            if (call.Flag("private")) throw Call.Wrong("private", "is not supported for the members of a space");
             var member = await (await SpaceAsync(call).ConfigureAwait(false)).AddMemberAsync(call.Text("name"), NewObjects.Create(call)).ConfigureAwait(false);
             return Told.Of(member.Id);
         }),
@@ -57,7 +57,7 @@ internal static class SpaceCalls
             foreach (var literal in call.List("require"))
             {
                 if (literal is not Literal.Array { Items: [Literal.String member, Literal.String kind, .. var rest] })
-                    throw Call.Wrong("require", "has lists of a member, a condition and its argument");
+                    throw Call.Wrong("require", "is to hold arrays of a member, a condition and its argument");
                 transaction.Require(Requirement.On(Find(members, member.Value).Id, kind.Value, rest.Length > 0 ? rest[0] : true));
             }
         }
@@ -66,7 +66,7 @@ internal static class SpaceCalls
             bool isDone = literal is Literal.Array { Items: [Literal.String member, Literal.String what, .. var rest] }
                 && TryDo(call, transaction, Find(members, member.Value), what.Value, rest.ToArray());
             if (isDone) continue;
-            throw Call.Wrong("do", $"has lists of a member, an operation of its type and what that takes, and not {Reject.Excerpt(literal.ToString())}");
+            throw Call.Wrong("do", $"is to hold arrays of a member, an operation of its type and the arguments, not {Reject.Excerpt(literal.ToString())}");
         }
         var outcome = await space.TransactAsync(transaction, call.Flag("review") ? OnConflict.Review : OnConflict.Void).ConfigureAwait(false);
         return Account(outcome.Account, members);

@@ -135,7 +135,7 @@ internal sealed class LoopObjects(
         bool isWhole = !isPart && (open is not null || journal.Contains(id, id));
         if (isWhole) return new(RejectCode.InvalidOperation, "a full copy is here, or is being fetched");
         if (TryStore(() => new StoredPart(journal, id).Terms = terms) is { } full) return full;
-        if (isPart) ReadAgain(open!, new(RejectCode.Declined, "another part is taken"));
+        if (isPart) ReadAgain(open!, new(RejectCode.Declined, "the partial copy was replaced by another one"));
         Get(id);
         return null;
     }
@@ -323,7 +323,7 @@ internal sealed class LoopObjects(
         if (_open.TryGetValue(id, out var sought) && sought.Object is null)
         {
             _open.Remove(id);
-            sought.End(new(RejectCode.Declined, "the attachment is not looked for any more"));
+            sought.End(new(RejectCode.Declined, "the attachment is no longer requested"));
             Offer(sought);   // The sessions see that the attachment is gone, and leave its topic.
         }
         _expected.Remove(id);
@@ -393,7 +393,7 @@ internal sealed class LoopObjects(
         _observers.Remove(id);
         if (!_forOthers.Remove(id) || !_open.TryGetValue(id, out var sought) || sought.IsHere) return;
         _open.Remove(id);
-        sought.End(new(RejectCode.Declined, "nothing here is judged by the object any more"));
+        sought.End(new(RejectCode.Declined, "no local object depends on the object any more"));
         offer(sought);   // The sessions see that the object is gone, and leave its topic.
     }
 

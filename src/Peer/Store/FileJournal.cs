@@ -274,7 +274,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
             _end = FileRecord.FileHeadBytes;
             return;
         }
-        _format = FileRecord.Of(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is no store of this program");
+        _format = FileRecord.Of(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is not a store of this program");
         int at = FileRecord.FileHeadBytes;
         for (int from = at; _format.TryTake(all, ref at, out var body, out bool isDamaged); from = at)
         {

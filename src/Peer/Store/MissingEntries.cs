@@ -23,7 +23,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
     /// <summary>One quarantine record for each missing entry and each gap.</summary>
     public IEnumerable<QuarantinedRecord> Records =>
         _gaps.Select(gap => new QuarantinedRecord(gap.ObjectId, null, "a part of the store is damaged"))
-            .Concat(_objectByEntry.Select(pair => new QuarantinedRecord(pair.Value, pair.Key, "it is damaged, or builds on an entry that is")));
+            .Concat(_objectByEntry.Select(pair => new QuarantinedRecord(pair.Value, pair.Key, "the entry is damaged, or depends on a damaged entry")));
 
     /// <summary>The missing entries whose ids are known, for a file that is rewritten without its damaged records.</summary>
     public StoredChange.Missing Known => new([.. _objectByEntry.Select(pair => (pair.Value, pair.Key))]);

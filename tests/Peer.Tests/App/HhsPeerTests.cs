@@ -93,7 +93,7 @@ public sealed class HhsPeerTests : Apps
         Assert.Contains("folder of a node", Refusal("node"), StringComparison.Ordinal);
         Directory.CreateDirectory(FolderOf("other"));
         await File.WriteAllTextAsync(FolderOf("other/store.hhs"), "The notes of somebody else, which must stay.", Cancel);
-        Assert.Contains("no store of this program", Refusal("other"), StringComparison.Ordinal);
+        Assert.Contains("not a store of this program", Refusal("other"), StringComparison.Ordinal);
         Assert.EndsWith("must stay.", await File.ReadAllTextAsync(FolderOf("other/store.hhs"), Cancel), StringComparison.Ordinal);
 
         string Refusal(string folder) => Assert.Throws<JournalException>(() => Start(folder).KeyId).Message;

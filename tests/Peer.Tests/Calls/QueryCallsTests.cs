@@ -75,8 +75,8 @@ public sealed class QueryCallsTests
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         (string Query, string Why)[] wrong =
         [
-            ("{'limit':20}", "'limit' is no part of a query"), ("{'done':false}", "Conditions go into where"),
-            ("{'where':'a > 1'}", "'where' is to be an object"), ("{'where':{'a':{'gt':1}}}", "'where.a.gt' is no comparison"),
+            ("{'limit':20}", "'limit' is not part of a query"), ("{'done':false}", "Conditions go into where"),
+            ("{'where':'a > 1'}", "'where' is to be an object"), ("{'where':{'a':{'gt':1}}}", "'where.a.gt' is not a comparison"),
             ("{'where':{'c':{'d':1}}}", "'address.city'"), ("{'where':{'a':{}}}", "is an empty object"),
             ("{'where':{'$or':[]}}", "'where.$or' is not known"), ("{'where':{'a':[1,2]}}", "there is $in"),
             ("{'where':{'a':{'$ne':[]}}}", "'where.a.$ne'"), ("{'where':{'a':{'$in':1}}}", "is to be an array"),

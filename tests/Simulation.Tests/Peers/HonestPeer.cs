@@ -299,7 +299,7 @@ internal sealed class HonestPeer : IListener
         if (_world.HasAlbum && !IsUp) return;
         if (WasFull && what.Contains("a peer waits for", StringComparison.Ordinal)) return;   // a hub without room says so
         if (what.Contains(nameof(CrashException), StringComparison.Ordinal)) Die();
-        else if (what.StartsWith("attachments are seen to later", StringComparison.Ordinal) && !what.Contains("the disk is full", StringComparison.Ordinal))
+        else if (what.StartsWith("attachment maintenance failed", StringComparison.Ordinal) && !what.Contains("the disk is full", StringComparison.Ordinal))
             _world.Found(new("keeper", $"{Name}: {what}"));
         else if (what.StartsWith("a step failed", StringComparison.Ordinal) || what.StartsWith("a call failed", StringComparison.Ordinal))
             throw new InvalidOperationException($"{Name}: {what}");

@@ -59,7 +59,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
                 throw JournalException.MissingPredecessor(id, entry.Entry, entry.Header.PrevEntryHashes.FirstOrDefault());
             }
             if (!entry.Tags.IsEmpty || !AttachmentPayloads.TryReadPiece(entry.Payload, out byte[]? box))
-                throw new UnreachableException($"entry {entry.Entry.Short} of attachment {id.Short} is no piece");
+                throw new UnreachableException($"entry {entry.Entry.Short} of attachment {id.Short} is not a piece");
             boxes.Add(box);
             taken.Add(last = entry.Entry);
         }
@@ -196,7 +196,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         Take(run);
         slots!.Free(lost);
         CopyPlaces(chain);
-        var damage = new QuarantinedRecord(chain.Id, null, $"piece {count} of attachment {chain.Id.Short} is damaged: it comes again from a peer that has it");
+        var damage = new QuarantinedRecord(chain.Id, null, $"piece {count} of attachment {chain.Id.Short} is damaged: it will be fetched again from a peer");
         _cutAttachments.RemoveAll(earlier => earlier.ObjectId == chain.Id);
         _cutAttachments.Add(damage);
         CutOff?.Invoke(chain.Id);

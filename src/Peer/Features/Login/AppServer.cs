@@ -150,7 +150,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
         {
             return (null, false, failure switch
             {
-                JsonException or KeyNotFoundException => "it does not answer as MapHhs does",
+                JsonException or KeyNotFoundException => "the response is not that of a MapHhs endpoint",
                 OperationCanceledException when patience.IsCancellationRequested => "there was no answer in time",
                 _ => failure.Message,
             });

@@ -108,7 +108,7 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
 
     private ServerObject Of(ContentHash id) =>
         login.Collections.GetValueOrDefault(id)
-        ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a state of its sync"));
+        ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a sync state"));
 
     private SyncState? StateOf(ServerObject named)
     {
