@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
 using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
@@ -13,18 +14,22 @@ namespace Hhs.Actors.Journal.Postgres;
 /// refuses it, and it is found there. Settings are of the database: all its nodes have the same.
 /// Errors: beside those of <see cref="IJournal"/>, after <see cref="JournalFault.InputOutput"/> it is not known whether the last commit is stored.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed partial class PostgresJournal : IJournal, IServerStore, ICountsQuarantine
+[EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IKeepsPhrase
 {
     private readonly PostgresLink _link;
     private readonly Lock _writing = new();
     private readonly ConcurrentDictionary<ContentHash, HeldObject> _held = [];
+    private readonly PostgresRepair _repair;
     private volatile bool _disposed;
 
     private PostgresJournal(PostgresLink link, int? migratedFrom)
     {
         _link = link;
+        _repair = new(_held);
         Opening = new(PostgresSchema.Version, migratedFrom, Quarantine);
     }
+
+    // Opening and closing
 
     /// <summary>Opens the store, and makes its tables if they are not there.</summary>
     /// <exception cref="JournalException">The store cannot be used; the fault says why.</exception>
@@ -56,6 +61,240 @@ namespace Hhs.Actors.Journal.Postgres;
         }
     }
 
+    /// <inheritdoc/>
+    public JournalOpening Opening { get; }
+
+    Outage IServerStore.Outage => _link.Outage;
+
+    void ILookedAfter.Look(bool write) => _link.Read(connection => write ? PostgresLink.Vouch(connection) : connection.Execute("SELECT 1"));
+
+    /// <summary>Lets go of the connections. Who waits for the server gives up.</summary>
+    public void Dispose()
+    {
+        _link.Close();
+        lock (_writing)
+        {
+            if (_disposed) return;
+            _disposed = true;
+            _link.Dispose();
+        }
+    }
+
+    // Writing
+
+    /// <inheritdoc/>
+    public Epoch Acquire(ContentHash objectId)
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        var (held, isTrusted) = _link.Read(connection => AcquireRow(connection, objectId));
+        _held[objectId] = held;
+        if (!isTrusted) Repair(objectId, held.Id, NoneKnown);
+        return held.Epoch;
+    }
+
+    /// <inheritdoc/>
+    public void Append(IReadOnlyList<ObjectBatch> batches)
+    {
+        lock (_writing)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            var held = new Dictionary<ContentHash, HeldObject>();
+            foreach (var batch in batches) held.TryAdd(batch.ObjectId, HeldFor(batch));
+            try
+            {
+                // Hardly anything is ever sent twice: whether entries are there is asked only once the database has said so.
+                if (!TryCommit(Prepare(batches, held, entriesToo: false))) Commit(Prepare(batches, held, entriesToo: true));
+            }
+            catch (PostgresException e)
+            {
+                throw PostgresFaults.From(e, _link.Store);
+            }
+            catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
+            {
+                // What was held may be outdated: to be acquired anew.
+                foreach (var o in held.Values) _held.TryRemove(new(o.Hash, o));
+                throw;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Drop(ContentHash objectId)
+    {
+        lock (_writing)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            var held = HeldFor(new(objectId, []));
+            Ask(() => _link.Write(connection => DropRows(connection, held)));
+            _held.TryRemove(new(objectId, held));
+        }
+    }
+
+    // Reading
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ObjectSummary> Objects
+    {
+        get
+        {
+            var objects = ReadObjects();
+            foreach (var (number, summary, isTrusted) in objects) if (!isTrusted) Repair(summary.ObjectId, number, NoneKnown);
+            return [.. (objects.All(o => o.IsTrusted) ? objects : ReadObjects()).Select(o => o.Summary)];
+        }
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => Read(connection =>
+    {
+        var objects = new List<NumberedObject>();
+        using var command = connection.Command("SELECT id, hash FROM object WHERE id >= $1 AND entries > 0 ORDER BY id", number);
+        using var rows = command.ExecuteReader();
+        while (rows.Read())
+        {
+            if (rows.GetFieldValue<byte[]>(1) is not { Length: ContentHash.SizeBytes } hash) continue;
+            objects.Add(new(rows.GetInt64(0), ContentHash.FromDigest(hash)));
+        }
+        return objects;
+    });
+
+    /// <inheritdoc/>
+    public long BytesOf(ContentHash objectId) => _held.TryGetValue(objectId, out var held) ? held.Bytes
+        : _link.Read(connection => connection.Scalar("SELECT bytes FROM object WHERE hash = $1", objectId.ToBytes())) as long? ?? 0;
+
+    /// <inheritdoc/>
+    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
+    {
+        long number;
+        bool needsRepair;
+        using (var rented = Rent())
+        {
+            using var index = Ask(() => new PostgresIndex(rented.Connection, objectId, withPayloads: false));
+            if (!index.IsHere) yield break;
+            number = index.ObjectNumber;
+            var scan = new IndexScan(objectId, index.Counts, NoneKnown);
+            using var entries = scan.Walk(index.Rows()).GetEnumerator();
+            while (Ask(entries.MoveNext)) yield return entries.Current.Entry;
+            needsRepair = scan.NeedsRepair;
+        }
+        if (needsRepair) Repair(objectId, number, NoneKnown);
+    }
+
+    /// <inheritdoc/>
+    public bool Contains(ContentHash objectId, ContentHash entry) => Read(connection =>
+    {
+        const string Sql = "SELECT 1 FROM object o JOIN entry e ON e.place >> 32 = o.id AND e.hash = $2 WHERE o.hash = $1";
+        return connection.Scalar(Sql, objectId.ToBytes(), entry.ToBytes()) is not null;
+    });
+
+    /// <inheritdoc/>
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
+    {
+        var (isThere, place, body, checksum) = Read(connection => FindPayload(connection, objectId, entry));
+        payload = body;
+        if (!isThere) return false;
+        if (body is not null && RecordCode.PayloadChecksum(place, entry.ToBytes(), body) == checksum) return true;
+        string damage = body is null ? "the payload is missing" : "the payload does not match its checksum";
+        Repair(objectId, place >> 32, new Dictionary<long, string> { [place] = damage });
+        payload = default;
+        throw PostgresFaults.Of(JournalFault.DamagedRecord, _link.Store, $"entry {entry} of object {objectId}: {damage}");
+    }
+
+    // Verification and quarantine
+
+    /// <inheritdoc/>
+    public JournalVerification VerifyAll(IProgress<long>? progress = null)
+    {
+        long entries = 0, bytes = 0, seen = 0;
+        var quarantined = new List<QuarantinedRecord>();
+        foreach (var o in Objects)
+        {
+            var damaged = new Dictionary<long, string>();
+            long number;
+            bool needsRepair;
+            using (var rented = Rent())
+            {
+                using var index = Ask(() => new PostgresIndex(rented.Connection, o.ObjectId, withPayloads: true));
+                var scan = new IndexScan(o.ObjectId, index.Counts, NoneKnown);
+                PostgresIndex.Row current = null!;
+                foreach (var (place, entry) in scan.Walk(index.Rows().Select(row => current = row)))
+                {
+                    if (++seen % 1000 == 0) progress?.Report(seen);
+                    if (PayloadFault(current, entry) is { } fault) damaged[place] = fault;
+                    bytes += current.Body?.Length ?? 0;
+                }
+                number = index.ObjectNumber;
+                needsRepair = index.IsHere && (scan.NeedsRepair || damaged.Count > 0);
+            }
+            if (needsRepair) quarantined.AddRange(Repair(o.ObjectId, number, damaged));
+        }
+        foreach (var o in ReadObjects()) entries += o.Summary.EntryCount;
+        progress?.Report(seen);
+        return new(entries, bytes, quarantined);
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<QuarantinedRecord> Quarantine => Read(connection =>
+    {
+        var records = new List<QuarantinedRecord>();
+        using var command = connection.Command("SELECT object, entry, reason FROM quarantine ORDER BY id");
+        using var rows = command.ExecuteReader();
+        while (rows.Read())
+        {
+            if (rows.GetFieldValue<byte[]>(0) is not { Length: ContentHash.SizeBytes } objectId) continue;
+            byte[]? hash = rows.IsDBNull(1) ? null : rows.GetFieldValue<byte[]>(1);
+            ContentHash? entry = hash is { Length: ContentHash.SizeBytes } ? ContentHash.FromDigest(hash) : null;
+            records.Add(new(ContentHash.FromDigest(objectId), entry, rows.GetString(2)));
+        }
+        return records;
+    });
+
+    /// <inheritdoc/>
+    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _held.TryGetValue(objectId, out var held) && !held.AnyQuarantined
+        ? 0
+        : Read(connection => (int)(long)connection.Scalar("SELECT count(*) FROM quarantine WHERE object = $1", objectId.ToBytes())!);
+
+    /// <inheritdoc/>
+    public void ForgetQuarantine() => Read(connection => connection.Execute("DELETE FROM quarantine"));
+
+    // Settings and the recovery phrase
+
+    /// <inheritdoc/>
+    public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value)
+    {
+        byte[]? bytes = Read(connection => (byte[]?)connection.Scalar("SELECT value FROM setting WHERE name = $1", name));
+        value = bytes;
+        return bytes is not null;
+    }
+
+    /// <inheritdoc/>
+    public void PutSetting(string name, ReadOnlyMemory<byte>? value) => Read(connection => value is { } bytes
+        ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = $2", name, bytes.ToArray())
+        : connection.Execute("DELETE FROM setting WHERE name = $1", name));
+
+    /// <inheritdoc/>
+    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => Read(connection =>
+    {
+        var settings = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
+        using var command = connection.Command("SELECT name, value FROM setting WHERE name >= $1 AND starts_with(name, $1)", prefix);
+        using var rows = command.ExecuteReader();
+        while (rows.Read()) settings[rows.GetString(0)] = rows.GetFieldValue<byte[]>(1);
+        return settings.ToArray();
+    });
+
+    IKeyFile? IKeepsPhrase.RecoveryKey { get; set; }
+
+    bool IKeepsPhrase.TryReplaceSetting(string name, byte[]? before, byte[] value) => Read(connection => before is null
+        ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO NOTHING", name, value)
+        : connection.Execute("UPDATE setting SET value = $2 WHERE name = $1 AND value = $3", name, value, before)) == 1;
+
+    // The server's write-ahead log keeps the old values until it uses its files again.
+    void IKeepsPhrase.EraseOldValues()
+    {
+        if (Read(SettingTableRewrite.Run) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_link.Store}: {why}.");
+    }
+
+    // Helpers for opening and writing
+
     private static PostgresLink OpenLink(PostgresSettings settings)
     {
         try
@@ -66,23 +305,6 @@ namespace Hhs.Actors.Journal.Postgres;
         {
             throw PostgresFaults.From(e, settings.ToString());
         }
-    }
-
-    /// <inheritdoc/>
-    public JournalOpening Opening { get; }
-
-    Outage IServerStore.Outage => _link.Outage;
-
-    void ILookedAfter.Look(bool write) => _link.Read(connection => write ? PostgresLink.Vouch(connection) : connection.Execute("SELECT 1"));
-
-    /// <inheritdoc/>
-    public Epoch Acquire(ContentHash objectId)
-    {
-        ObjectDisposedException.ThrowIf(_disposed, this);
-        var (held, isTrusted) = _link.Read(connection => AcquireRow(connection, objectId));
-        _held[objectId] = held;
-        if (!isTrusted) Repair(objectId, held.Id, NoneKnown);
-        return held.Epoch;
     }
 
     private (HeldObject Held, bool IsTrusted) AcquireRow(NpgsqlConnection connection, ContentHash objectId)
@@ -126,32 +348,6 @@ namespace Hhs.Actors.Journal.Postgres;
                 Bytes: row.GetInt64(5),
                 AnyQuarantined: row.GetBoolean(6));
             return (stored, counts.Trusted);
-        }
-    }
-
-    /// <inheritdoc/>
-    public void Append(IReadOnlyList<ObjectBatch> batches)
-    {
-        lock (_writing)
-        {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            var held = new Dictionary<ContentHash, HeldObject>();
-            foreach (var batch in batches) held.TryAdd(batch.ObjectId, HeldFor(batch));
-            try
-            {
-                // Hardly anything is ever sent twice: whether entries are there is asked only once the database has said so.
-                if (!TryCommit(Prepare(batches, held, entriesToo: false))) Commit(Prepare(batches, held, entriesToo: true));
-            }
-            catch (PostgresException e)
-            {
-                throw PostgresFaults.From(e, _link.Store);
-            }
-            catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
-            {
-                // What was held may be outdated: to be acquired anew.
-                foreach (var o in held.Values) _held.TryRemove(new(o.Hash, o));
-                throw;
-            }
         }
     }
 
@@ -224,18 +420,6 @@ namespace Hhs.Actors.Journal.Postgres;
         if (_held.TryGetValue(o.Hash, out var known) && known.Epoch == o.Epoch) _held.TryUpdate(o.Hash, o, known);
     }
 
-    /// <inheritdoc/>
-    public void Drop(ContentHash objectId)
-    {
-        lock (_writing)
-        {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            var held = HeldFor(new(objectId, []));
-            Ask(() => _link.Write(connection => DropRows(connection, held)));
-            _held.TryRemove(new(objectId, held));
-        }
-    }
-
     private int DropRows(NpgsqlConnection connection, HeldObject o)
     {
         using var transaction = connection.BeginTransaction();
@@ -252,19 +436,80 @@ namespace Hhs.Actors.Journal.Postgres;
         return 0;
     }
 
-    /// <inheritdoc/>
-    public long BytesOf(ContentHash objectId) => _held.TryGetValue(objectId, out var held) ? held.Bytes
-        : _link.Read(connection => connection.Scalar("SELECT bytes FROM object WHERE hash = $1", objectId.ToBytes())) as long? ?? 0;
+    // Helpers for reading
 
-    /// <summary>Lets go of the connections. Who waits for the server gives up.</summary>
-    public void Dispose()
+    private List<(long Number, ObjectSummary Summary, bool IsTrusted)> ReadObjects() => Read(connection =>
     {
-        _link.Close();
+        var objects = new List<(long, ObjectSummary, bool)>();
+        using var command = connection.Command("SELECT id, hash, entries, next, frontier FROM object WHERE next > 0 ORDER BY id");
+        using var rows = command.ExecuteReader();
+        while (rows.Read())
+        {
+            // An object whose name is no hash cannot be asked for; its records stay where they are.
+            if (rows.GetFieldValue<byte[]>(1) is not { Length: ContentHash.SizeBytes } hash) continue;
+            var id = ContentHash.FromDigest(hash);
+            var counts = IndexCounts.Read(id, rows.GetInt64(2), rows.GetInt64(3), rows.GetFieldValue<byte[]>(4));
+            objects.Add((rows.GetInt64(0), new(id, counts.Entries, counts.Frontier), counts.Trusted));
+        }
+        return objects;
+    });
+
+    private static (bool IsThere, long Place, byte[]? Body, long Checksum) FindPayload(NpgsqlConnection connection, ContentHash objectId, ContentHash entry)
+    {
+        using var command = connection.Command(
+            """
+            SELECT e.place, p.body, p.checksum FROM object o JOIN entry e ON e.place >> 32 = o.id AND e.hash = $2 LEFT JOIN payload p ON p.place = e.place
+            WHERE o.hash = $1
+            """, objectId.ToBytes(), entry.ToBytes());
+        using var row = command.ExecuteReader();
+        if (!row.Read()) return default;
+        return row.IsDBNull(1) ? (true, row.GetInt64(0), null, 0) : (true, row.GetInt64(0), row.GetFieldValue<byte[]>(1), row.GetInt64(2));
+    }
+
+    private static string? PayloadFault(PostgresIndex.Row row, IndexedEntry entry)
+    {
+        if (row.Body is not { } body) return "the payload is missing";
+        if (RecordCode.PayloadChecksum(row.Place, row.Hash, body) != row.BodyChecksum) return "the payload does not match its checksum";
+        if (!LiteralReader.TryRead(body, out var literal, out var why)) return $"the payload cannot be read ({why.Detail})";
+        return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
+    }
+
+    // Looks again with the object's row locked, since more can have been appended on top of what a reader found damaged.
+    private List<QuarantinedRecord> Repair(ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
+    {
         lock (_writing)
         {
-            if (_disposed) return;
-            _disposed = true;
-            _link.Dispose();
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            var quarantined = Ask(() => _link.Write(connection => _repair.Rescan(connection, objectId, objectNumber, damaged)));
+            QuarantineSummary.Log(quarantined, _link.Outage.Tell);
+            return quarantined;
         }
     }
+
+    private T Read<T>(Func<NpgsqlConnection, T> work)
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return _link.Read(work);
+    }
+
+    private PostgresLink.Rented Rent()
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return _link.Rent();
+    }
+
+    // In the middle of reading there is no trying again: the caller starts over.
+    private T Ask<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (Exception e) when (e is NpgsqlException or IOException)
+        {
+            throw PostgresFaults.From(e, _link.Store);
+        }
+    }
+
+    private static readonly IReadOnlyDictionary<long, string> NoneKnown = new Dictionary<long, string>();
 }

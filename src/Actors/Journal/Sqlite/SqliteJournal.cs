@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Dag;
@@ -9,79 +8,69 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>The embedded store: one SQLite file with a write-ahead log, used by one process.</summary>
 /// <remarks>
-/// A commit is on the disk when <see cref="Append"/> returns (synchronous=FULL: the log is flushed before the answer). One
-/// connection writes; reads take another from a pool, and see the last commit. The lock file beside the store stays; it
-/// holds nothing.
+/// <para>
+/// A commit is on the disk when <see cref="Append"/> returns, because the log is flushed first (synchronous=FULL).
+/// New entries are stored as rows, and later compacted into compressed blocks. Reads verify checksums, and move damaged records to the quarantine.
+/// </para>
+/// <para>
+/// The class is thread-safe. One connection writes, under the write lock that only this class takes.
+/// Reads use connections from a pool and see the last commit. The empty lock file beside the store stays after closing.
+/// </para>
+/// <para>
+/// Each write first checks that the files are still in place. After a disk error, or if they were deleted, moved or replaced, the store is reopened.
+/// Writing continues only if the reopened store contains every acknowledged entry.
+/// </para>
+/// <para>
+/// Internal classes do the work. <see cref="SqliteConnections"/> owns the files, and <see cref="SqliteCatalog"/> lists the objects.
+/// <see cref="SqliteAppender"/> writes entries, <see cref="SqliteEntryLocator"/> finds them by hash, and <see cref="SqlitePayloadReader"/> reads payloads.
+/// <see cref="SqliteCompactor"/>, <see cref="SqliteRepair"/>, <see cref="SqliteMigration"/> and <see cref="SqliteDiskSpace"/> maintain the store.
+/// </para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, ICountsQuarantine
+[EditorBrowsable(Never)]
+public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, ICountsQuarantine, IFoldsWhenIdle, IKeepsPhrase
 {
-    private readonly string _path;
-    private FileStream _lock;
-    private SqliteSession _writer;
-    private readonly Lock _writing = new();
-    private ConcurrentStack<SqliteSession> _readers = [];
-    private readonly ConcurrentDictionary<ContentHash, StoredObject> _objects = [];
+    private readonly Lock _writeLock = new();
+    private readonly UnpackedBlockCache _blockCache = new();
+    private readonly SqliteOptions _options;
+    private readonly SqliteConnections _connections;
+    private readonly SqliteCatalog _catalog;
+    private readonly SqliteEntryLocator _locator;
+    private readonly SqliteCompactor _compactor;
+    private readonly SqliteRepair _repair;
+    private readonly SqliteAppender _appender;
+    private readonly SqlitePayloadReader _payloads;
+    private readonly SqliteDiskSpace _diskSpace;
 
-    private SqliteNames _names = new();
-
-    // Most predecessors are recent: remembering their numbers saves a search per link. Emptied between commits when it is full.
-    private readonly Dictionary<(long Object, ContentHash Entry), long> _recent = [];
-    private volatile bool _anyQuarantined;
-    private volatile bool _isQuick;   // the last commit was, and did not fail
-    private volatile bool _disposed;
-    private readonly bool _frozen;   // in a folder that can only be read
-    private bool _isOverlaid;   // and of a release without blocks
-
-    private sealed record StoredObject(long Id, ContentHash Hash, long Entries, long Next, Position? Frontier)
+    private SqliteJournal(SqliteConnections connections, int? migratedFrom, string? logSetAside, SqliteOptions options)
     {
-        internal long Bytes { get; init; }
-        internal long Folded { get; init; }   // what is below this number is in blocks, or damaged
+        (_connections, _options) = (connections, options);
+        _catalog = new(connections);
+        _locator = new(connections, _catalog);
+        _compactor = new(connections, _catalog, _locator, options);
+        _repair = new(connections, _catalog);
+        _appender = new(connections, _catalog, _locator, _compactor, _repair, options);
+        _payloads = new(connections, _locator, _blockCache, Repair);
+        _diskSpace = new(connections, options);
+
+        var uncompacted = LoadObjects();
+        if (!connections.IsReadOnly) ReclaimSpace(uncompacted);
+        foreach (var (_, o) in _catalog.AllWithoutLocking) _compactor.Schedule(o);
+        Opening = new(SqliteSchema.Version, migratedFrom, _repair.LoadQuarantine()) { LogSetAside = logSetAside };
+        connections.MarkOpened();
     }
 
-    private SqliteJournal(string path, FileStream held, SqliteSession writer, bool frozen, int? migratedFrom, string? logSetAside, SqliteOptions options)
-    {
-        (_path, _lock, _writer, _frozen, _options) = (path, held, writer, frozen, options);
-        var unfolded = Load();
-        if (!frozen) Tidy(unfolded);
-        foreach (var (_, o) in _objects) NoteFoldable(o);   // Values would take all locks, and start what traces them
-        var quarantined = ReadQuarantine(writer);
-        _anyQuarantined = quarantined.Count > 0;
-        Opening = new(SqliteSchema.Version, migratedFrom, quarantined) { LogSetAside = logSetAside };
-        _files = Numbers();
-    }
+    // Opening and closing
 
-    // Takes up what objects there are; answers those with more rows than there should be.
-    private List<ContentHash> Load()
-    {
-        var (untrusted, unfolded) = (new List<StoredObject>(), new List<ContentHash>());
-        var rows = _writer["SELECT id, hash, entries, next, frontier, folded FROM object ORDER BY id"];
-        while (rows.Step())
-        {
-            // An object whose name is no hash cannot be asked for; its records stay where they are, for salvage by hand.
-            if (rows.Blob(1) is not { Length: ContentHash.SizeBytes } hash) continue;
-            var id = ContentHash.FromDigest(hash);
-            bool trusted = FrontierCode.TryRead(id, rows.Integer(2), rows.Blob(4), out var frontier);
-            var o = new StoredObject(rows.Integer(0), id, rows.Integer(2), rows.Integer(3), frontier) { Folded = rows.Integer(5) };
-            Put(o);
-            if (!trusted) untrusted.Add(o);
-            // Of an older release, or of one whose folding was ended by force.
-            if (rows.IsNull(5) || o.Next - o.Folded > (long)_options.BlockEntries * BlocksWaitingMax) unfolded.Add(id);
-        }
-        Recount(untrusted);
-        ReadSizes();
-        return unfolded;
-    }
-
-    /// <summary>Opens the store at a path, or makes a new one there.</summary>
-    /// <param name="path">The database file; its directory is made if need be.</param>
-    /// <param name="bytesMax">Size the file may grow to; an append beyond it fails as <see cref="JournalFault.Full"/>.</param>
-    /// <exception cref="JournalException">The store cannot be used; the fault says why, and the file was left as it is.</exception>
+    /// <summary>Opens the store at a path, or creates a new one there.</summary>
+    /// <param name="path">The database file. Its directory is created if needed.</param>
+    /// <param name="bytesMax">The size limit of the file in bytes. An append beyond it fails with <see cref="JournalFault.Full"/>.</param>
+    /// <exception cref="JournalException">The store cannot be used. The fault gives the reason, and the file is unchanged.</exception>
     public static SqliteJournal Open(string path, long? bytesMax = null) => Open(path, new SqliteOptions { BytesMax = bytesMax });
 
     internal static SqliteJournal Open(string path, SqliteOptions options)
     {
         path = Path.GetFullPath(path);
-        var held = StoreLock.Take(path);
+        var lockFile = StoreLock.Take(path);
         SqliteSession? writer = null;
         try
         {
@@ -93,108 +82,100 @@ namespace Hhs.Actors.Journal;
             }
             if (options.RefusesEmpty) EmptyStore.BeforeOpening(path);
             string? logSetAside = SqliteLog.SetAsideIfForeign(path);
-            writer = new(path, SqliteOpenMode.ReadWriteCreate, WriterCacheKibibytes);
-            int? migratedFrom = Prepare(writer, path, options.BytesMax);
+            writer = new(path, SqliteOpenMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes);
+            int? migratedFrom = SqliteConnections.Prepare(writer, path, options.BytesMax);
             if (options.RefusesEmpty) EmptyStore.AfterOpening(path);
             if (migratedFrom == 0) FolderFlush.FlushAllAbove(path);
             writer.FoldLogAtClose();
-            return new(path, held, writer, frozen: false, migratedFrom, logSetAside, options);
+            return new(new SqliteConnections(path, lockFile, writer), migratedFrom, logSetAside, options);
         }
         catch (JournalException e) when (e.Fault == JournalFault.Unwritable && File.Exists(path) && !HasLog(path))
         {
             writer?.Dispose();
-            return OpenFrozen(path, held, options);
+            return OpenReadOnly(path, lockFile, options);
         }
         catch
         {
             writer?.Dispose();
-            held.Dispose();
+            lockFile.Dispose();
             throw;
         }
     }
 
-    /// <summary>Opens a copy that nobody writes to, such as a backup. Nothing is changed in it, or made beside it.</summary>
-    internal static SqliteJournal OpenCopy(string path) => OpenFrozen(path, File.OpenRead(path), new());
+    /// <summary>Opens a copy that no process writes to, such as a backup, without changing it or creating files beside it.</summary>
+    internal static SqliteJournal OpenCopy(string path) => OpenReadOnly(path, File.OpenRead(path), new());
 
-    // With a log beside it, the file alone is not all that is stored: SQLite then reads both, or says that it cannot.
+    /// <summary>Returns whether a non-empty write-ahead log exists. If so, the database file alone may lack commits.</summary>
     internal static bool HasLog(string path) => new FileInfo(path + "-wal") is { Exists: true, Length: > 0 };
-
-    private static SqliteJournal OpenFrozen(string path, FileStream held, SqliteOptions options)
-    {
-        SqliteSession? reader = null;
-        try
-        {
-            reader = new(path, SqliteOpenMode.ReadOnly, WriterCacheKibibytes, frozen: true);
-            // What cannot be written to cannot be migrated either, and can be read.
-            bool isOlder = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
-            if (isOlder) SqliteSchema.Overlay(reader);
-            return new(path, held, reader, frozen: true, isOlder ? null : SqliteSchema.Migrate(reader, path), null, options) { _isOverlaid = isOlder };
-        }
-        catch
-        {
-            reader?.Dispose();
-            held.Dispose();
-            throw;
-        }
-    }
 
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
 
+    /// <summary>Copies the write-ahead log into the database file, closes the store and releases its lock.</summary>
+    public void Dispose()
+    {
+        lock (_writeLock)
+        {
+            if (_connections.IsClosed) return;
+            _connections.BeginClosing();
+            if (!_connections.IsReadOnly && !_connections.HasDiskFailed) _compactor.CompactBeforeClosing();
+            _connections.FinishClosing();
+        }
+    }
+
+    // Objects
+
     /// <inheritdoc/>
     public IReadOnlyList<ObjectSummary> Objects =>
-        [.. _objects.Values.OrderBy(o => o.Id).Select(o => new ObjectSummary(o.Hash, o.Entries, o.Frontier))];
+        [.. _catalog.All.OrderBy(o => o.Id).Select(o => new ObjectSummary(o.Hash, o.Entries, o.Frontier))];
 
     /// <inheritdoc/>
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number) =>
-        [.. _objects.Values.Where(o => o.Id >= number && o.Entries > 0).OrderBy(o => o.Id).Select(o => new NumberedObject(o.Id, o.Hash))];
+        [.. _catalog.All.Where(o => o.Id >= number && o.Entries > 0).OrderBy(o => o.Id).Select(o => new NumberedObject(o.Id, o.Hash))];
+
+    /// <inheritdoc/>
+    public long BytesOf(ContentHash objectId) => _catalog.TryGet(objectId, out var o) ? o.Bytes : 0;
+
+    /// <inheritdoc/>
+    public void Drop(ContentHash objectId)
+    {
+        lock (_writeLock)
+        {
+            BeginWriting();
+            _connections.Commit(() =>
+            {
+                _repair.RemoveFromQuarantine(objectId);
+                if (_catalog.TryGet(objectId, out var o)) _catalog.DeleteRows(o);
+            });
+            if (_catalog.TryRemove(objectId, out var dropped)) _locator.Forget(dropped.Id);
+            _locator.ClearRecent();
+            _blockCache.Clear();
+        }
+    }
+
+    // Writing entries
 
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             BeginWriting();
-            var grown = new Dictionary<ContentHash, StoredObject>();
-            if (_recent.Count >= RecentMax) _recent.Clear();   // not later: what this call adds has to be found in it
-            long began = Stopwatch.GetTimestamp();
-            _isQuick = false;
-            try
-            {
-                Commit(() =>
-                {
-                    foreach (var batch in batches) AppendBatch(batch, grown);
-                    foreach (var o in grown.Values)
-                        WriteCounts(o);
-                    foreach (var o in grown.Values) WriteSize(o);
-                });
-            }
-            catch
-            {
-                _recent.Clear();   // it may name entries that were rolled back
-                throw;
-            }
-            _isQuick = Stopwatch.GetElapsedTime(began) < Quick;
-            foreach (var o in grown.Values)
-            {
-                Put(o);
-                _grown.Add(o.Hash);
-                NoteFoldable(o);
-            }
+            _appender.Append(batches);
         }
     }
 
-    /// <summary>Commits a lone entry on the thread of whoever brings it; false if it is for <see cref="JournalActor"/>.</summary>
+    /// <summary>Commits a single entry on the caller's thread. Returns false if the caller must send it to <see cref="JournalActor"/>.</summary>
     /// <remarks>
-    /// To wake another thread costs as much as the write. It is left to that one while somebody writes or a block is to be folded, and after a write that
-    /// was slow or failed: whoever tries again is told why.
+    /// Waking another thread costs as much as the write. The actor is still needed while another thread writes or compaction is pending,
+    /// and after a slow or failed commit. An error is not reported here, because the actor's attempt reports it.
     /// </remarks>
     internal bool TryAppendAlone(ObjectBatch batch)
     {
-        if (!_isQuick || !_writing.TryEnter()) return false;
+        if (!_appender.WasLastCommitFast || !_writeLock.TryEnter()) return false;
         try
         {
-            if (_foldable.Count > 0) return false;
+            if (_compactor.HasPending) return false;
             long began = Stopwatch.GetTimestamp();
             Append([batch]);
             JournalMetrics.Committed(batch.Entries.Count, BatchSize.Of(batch), Stopwatch.GetElapsedTime(began));
@@ -206,182 +187,305 @@ namespace Hhs.Actors.Journal;
         }
         finally
         {
-            _writing.Exit();
+            _writeLock.Exit();
         }
     }
 
     bool IAppendsAlone.TryAppendAlone(ObjectBatch batch) => TryAppendAlone(batch);
 
-    private void AppendBatch(ObjectBatch batch, Dictionary<ContentHash, StoredObject> grown)
+    // Reading entries
+
+    /// <inheritdoc/>
+    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
     {
-        if (batch.Entries.Count == 0) return;
-        if (!grown.TryGetValue(batch.ObjectId, out var o) && !_objects.TryGetValue(batch.ObjectId, out o)) o = NewObject(batch.ObjectId);
-        var tips = o.Frontier is { } frontier ? new HashSet<ContentHash>(frontier) : null;
-        var large = LargeBatch.Of(this, ref o, batch.Entries);
-        foreach (var entry in batch.Entries)
+        if (!_catalog.TryGet(objectId, out var o)) yield break;
+        bool needsRepair;
+        using (var reader = _connections.Rent())
         {
-            Span<byte> prev = new byte[entry.Header.PrevEntryHashes.Count * 5];
-            long last = WritePrev(o, entry, ref prev);
-            if (IsThere(o, entry.Entry, last)) continue;
-            if (large is null) InsertRow(o, entry, prev);
-            else large.Add(o, entry, prev);
-            if (_anyQuarantined) _writer["DELETE FROM quarantine WHERE object = ? AND entry = ?"].Bind(o.Hash.ToBytes()).Bind(entry.Entry.ToBytes()).Run();
-            long bytes = o.Bytes + entry.Payload.Length + entry.Tags.Length + prev.Length + JournalEntry.OverheadBytes;
-            o = o with { Entries = o.Entries + 1, Next = o.Next + 1, Bytes = bytes };
-            foreach (var before in entry.Header.PrevEntryHashes.Hashes) tips?.Remove(before);
-            tips?.Add(entry.Entry);
+            var index = new SqliteIndex(reader.Session, o.Id, o.Hash);
+            var scan = index.Scan(SqliteRepair.NoKnownDamage);
+            foreach (var (_, entry) in scan.Walk(index.Rows())) yield return entry;
+            needsRepair = scan.NeedsRepair || index.Damaged.Count > 0;
         }
-        if (large is not null) o = large.End(o);
-        grown[batch.ObjectId] = o with { Frontier = tips is null ? null : FrontierCode.Bounded(tips) };
+        if (needsRepair) Repair(o, SqliteRepair.NoKnownDamage);
     }
 
-    private void WriteCounts(StoredObject o) =>
-        _writer["UPDATE object SET entries = ?, next = ?, frontier = ?, folded = ? WHERE id = ?"]
-            .Bind(o.Entries).Bind(o.Next).Bind(FrontierCode.Write(o.Hash, o.Entries, o.Frontier)).Bind(o.Folded).Bind(o.Id).Run();
-
-    private StoredObject NewObject(ContentHash objectId)
+    /// <inheritdoc/>
+    StoredLog IBlockJournal.ReadLog(ContentHash objectId)
     {
-        // Never one of an object that was dropped: a reader that began before would take the one for the other.
-        long id = ++_lastObject;
-        _writer["INSERT INTO object (id, hash, entries, next) VALUES (?, ?, 0, 0)"].Bind(id).Bind(objectId.ToBytes()).Run();
-        return new(id, objectId, 0, 0, Position.Empty);
-    }
-
-    // Answers the highest number of a predecessor, -1 if there is none.
-    private long WritePrev(StoredObject o, JournalEntry entry, ref Span<byte> prev)
-    {
-        var prevEntries = entry.Header.PrevEntryHashes;
-        Span<long> numbers = prevEntries.Count <= 16 ? stackalloc long[prevEntries.Count] : new long[prevEntries.Count];
-        long last = -1;
-        for (int i = 0; i < numbers.Length; i++)
+        for (int attempt = 0; attempt < ReadAttemptsMax; attempt++)
         {
-            numbers[i] = NumberOf(o, prevEntries[i]) ?? throw JournalException.MissingPredecessor(o.Hash, entry.Entry, prevEntries[i]);
-            last = Math.Max(last, numbers[i]);
+            if (!_catalog.TryGet(objectId, out var o)) return StoredLog.Empty;
+            using (var reader = _connections.Rent())
+            {
+                if (new SqliteIndex(reader.Session, o.Id, o.Hash).ReadLog() is { } log) return log;
+            }
+            Repair(o, SqliteRepair.NoKnownDamage);
         }
-        prev = prev[..RecordCode.WritePrev(o.Next, numbers, prev)];
-        return last;
+        // The log is still damaged after several repairs. Reading it entry by entry returns only the intact entries.
+        return new(LogStart.Empty, ReadIndex(objectId));
     }
 
-    private void InsertRow(StoredObject o, JournalEntry entry, ReadOnlySpan<byte> prev)
+    /// <inheritdoc/>
+    public bool Contains(ContentHash objectId, ContentHash entry)
     {
-        Span<byte> hash = stackalloc byte[ContentHash.SizeBytes], payloadHash = stackalloc byte[ContentHash.SizeBytes];
-        entry.Entry.CopyTo(hash);
-        entry.Header.PayloadHash.CopyTo(payloadHash);
-        long place = RecordCode.Place(o.Id, o.Next);
-        _writer["INSERT INTO entry VALUES (?, ?, ?, ?, ?, ?)"].Bind(place).Bind(hash).Bind(payloadHash).Bind(prev).Bind(entry.Tags.Span)
-            .Bind(RecordCode.Checksum(o.Hash, place, hash, payloadHash, prev, entry.Tags.Span)).Run();
-        _writer["INSERT INTO entry_name VALUES (?, ?, ?)"].Bind(o.Id).Bind(RecordCode.Prefix(entry.Entry)).Bind(place).Run();
-        _writer["INSERT INTO payload VALUES (?, ?, ?)"].Bind(place).Bind(entry.Payload.Span)
-            .Bind(RecordCode.PayloadChecksum(place, hash, entry.Payload.Span)).Run();
+        if (!_catalog.TryGet(objectId, out var o)) return false;
+        using var reader = _connections.Rent();
+        return _locator.Contains(reader.Session, o.Id, entry);
     }
 
-    // An entry comes after its predecessors: so what builds on the latest is new, and most entries do.
-    private bool IsThere(StoredObject o, ContentHash entry, long lastPredecessor)
+    /// <inheritdoc/>
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
-        if (!_recent.TryAdd((o.Id, entry), o.Next)) return true;
-        if (lastPredecessor == o.Next - 1) return false;
-        long? found = RowOf(_writer, o.Id, entry);
-        bool mayBeInBlock = lastPredecessor < o.Folded - 1;
-        if (found is null && mayBeInBlock) found = NumberInBlocks(o, entry);
-        if (found is not { } number) return false;
-        _recent[(o.Id, entry)] = number;
-        return true;
+        // An object's id is the hash of its first entry.
+        long likelyNumber = entry == objectId ? 0 : _payloads.NextNumber;
+        return ((IBlockJournal)this).TryReadPayload(objectId, entry, likelyNumber, out payload);
     }
 
-    private long? NumberOf(StoredObject o, ContentHash entry)
+    /// <inheritdoc/>
+    bool IBlockJournal.TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
     {
-        if (_recent.TryGetValue((o.Id, entry), out long known)) return known;
-        if ((RowOf(_writer, o.Id, entry) ?? NumberInBlocks(o, entry)) is not { } number) return null;
-        _recent[(o.Id, entry)] = number;
-        return number;
+        payload = default;
+        return _catalog.TryGet(objectId, out var o) && _payloads.TryRead(o, entry, number, out payload);
     }
 
-    private static long? RowOf(SqliteSession session, long objectNumber, ContentHash entry)
+    // Verification and quarantine
+
+    /// <inheritdoc/>
+    public JournalVerification VerifyAll(IProgress<long>? progress = null)
     {
-        Span<byte> hash = stackalloc byte[ContentHash.SizeBytes];
-        entry.CopyTo(hash);
-        var row = session["SELECT e.place FROM entry_name n JOIN entry e ON e.place = n.place WHERE n.object = ? AND n.prefix = ? AND e.hash = ?"]
-            .Bind(objectNumber).Bind(RecordCode.Prefix(entry)).Bind(hash);
-        return row.First() is { } place ? RecordCode.Number(place) : null;
+        long entries = 0, bytes = 0, seen = 0;
+        var quarantined = new List<QuarantinedRecord>();
+        foreach (var o in _catalog.All.OrderBy(o => o.Id))
+        {
+            var damaged = new Dictionary<long, string>();
+            bool needsRepair;
+            using (var reader = _connections.Rent())
+            {
+                var index = new SqliteIndex(reader.Session, o.Id, o.Hash);
+                var scan = index.Scan(SqliteRepair.NoKnownDamage);
+                foreach (var (place, entry) in scan.Walk(index.Rows()))
+                {
+                    if (++seen % 1000 == 0) progress?.Report(seen);
+                    int length = index.Payload?.Length ?? 0;
+                    // The scan has already hashed the payloads in blocks.
+                    if (index.Payload is null && SqlitePayloadReader.VerifyRow(reader.Session, o.Id, place, entry, out length) is { } fault)
+                        damaged[place] = fault;
+                    bytes += length;
+                }
+                needsRepair = scan.NeedsRepair || damaged.Count > 0 || index.Damaged.Count > 0;
+            }
+            if (!needsRepair) continue;
+            quarantined.AddRange(Repair(o, damaged));
+        }
+        foreach (var o in _catalog.All) entries += o.Entries;
+        progress?.Report(seen);
+        return new(entries, bytes, quarantined);
     }
 
-    // What this transaction has added is among the recent ones, and must not get into the table of names before it is committed.
-    private long? NumberInBlocks(StoredObject o, ContentHash entry, bool isRecent = true) =>
-        _objects.TryGetValue(o.Hash, out var committed) && committed.Folded > 0 ? _names.Find(_writer, o.Id, entry, committed.Folded, isRecent) : null;
+    /// <inheritdoc/>
+    public IReadOnlyList<QuarantinedRecord> Quarantine
+    {
+        get
+        {
+            using var reader = _connections.Rent();
+            return SqliteRepair.ReadQuarantine(reader.Session);
+        }
+    }
 
-    private void Put(StoredObject o) => _objects[o.Hash] = o;
+    /// <inheritdoc/>
+    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _repair.CountQuarantined(objectId);
+
+    /// <inheritdoc/>
+    public void ForgetQuarantine()
+    {
+        lock (_writeLock)
+        {
+            BeginWriting();
+            _repair.ClearQuarantine();
+        }
+    }
+
+    // Settings and the recovery phrase
+
+    /// <inheritdoc/>
+    public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value)
+    {
+        using var reader = _connections.Rent();
+        var row = reader.Session["SELECT value FROM setting WHERE name = ?"].Bind(name);
+        bool found = row.Step();
+        value = found ? row.Blob(0).ToArray() : default;
+        return found;
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix)
+    {
+        using var reader = _connections.Rent();
+        var settings = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
+        var rows = reader.Session["SELECT name, value FROM setting WHERE name >= ? ORDER BY name"].Bind(prefix);
+        while (rows.Step() && rows.Text(0) is var name && name.StartsWith(prefix, StringComparison.Ordinal))
+            settings[name] = rows.Blob(1).ToArray();
+        return [.. settings];
+    }
 
     /// <inheritdoc/>
     public void PutSetting(string name, ReadOnlyMemory<byte>? value)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             BeginWriting();
-            Commit(() => PutSettingRow(name, value));
+            _connections.Commit(() => PutSettingRow(name, value));
+        }
+    }
+
+    IKeyFile? IKeepsPhrase.RecoveryKey
+    {
+        get => field ??= KeyFile.Beside(_connections.Path);
+        set;
+    }
+
+    void IKeepsPhrase.EraseOldValues()
+    {
+        lock (_writeLock)
+        {
+            BeginWriting();
+            _diskSpace.EraseOldValues();
+        }
+    }
+
+    // Maintenance
+
+    /// <summary>Compacts one block. Returns false if no object is waiting for compaction.</summary>
+    internal bool Fold()
+    {
+        lock (_writeLock)
+        {
+            _compactor.IsBehind = false;
+            if (_connections.IsReadOnly || !_compactor.HasPending) return false;
+            BeginWriting();
+            _compactor.CompactNext();
+            return true;
+        }
+    }
+
+    bool IFoldsWhenIdle.Fold() => Fold();
+
+    bool IFoldsWhenIdle.FoldsLate => _compactor.IsBehind;
+
+    /// <summary>The free bytes on the disk plus the unused bytes in the file, which does not shrink when an object is dropped. Null if unknown.</summary>
+    internal long? FreeBytes
+    {
+        get
+        {
+            if (JournalFaults.RoomBeside(_connections.Path) is not { } onDisk) return null;
+            lock (_writeLock) return onDisk + _diskSpace.UnusedBytes();
+        }
+    }
+
+    void ILookedAfter.Look(bool write)
+    {
+        lock (_writeLock)
+        {
+            if (_connections.IsClosed || _connections.IsReadOnly) return;
+            BeginWriting();
+            if (!write) return;
+            _connections.Commit(() =>
+            {
+                PutSettingRow(ProbeSetting, ReadOnlyMemory<byte>.Empty);
+                PutSettingRow(ProbeSetting, null);
+            });
+        }
+    }
+
+    // Helpers
+
+    private static SqliteJournal OpenReadOnly(string path, FileStream lockFile, SqliteOptions options)
+    {
+        SqliteSession? reader = null;
+        try
+        {
+            reader = new(path, SqliteOpenMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, frozen: true);
+            // A read-only store cannot be migrated. Temporary tables make the last version without blocks readable.
+            bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
+            if (predatesBlocks) SqliteSchema.Overlay(reader);
+            int? migratedFrom = predatesBlocks ? null : SqliteSchema.Migrate(reader, path);
+            var connections = new SqliteConnections(path, lockFile, reader) { IsReadOnly = true, NeedsOverlay = predatesBlocks };
+            return new(connections, migratedFrom, logSetAside: null, options);
+        }
+        catch
+        {
+            reader?.Dispose();
+            lockFile.Dispose();
+            throw;
+        }
+    }
+
+    // Loads the catalog, and returns the objects that have too many uncompacted rows.
+    private List<ContentHash> LoadObjects()
+    {
+        var (untrusted, uncompacted) = _catalog.Load(_compactor.BacklogMax);
+        _repair.RecomputeHeads(untrusted);
+        _catalog.LoadSizes();
+        return uncompacted;
+    }
+
+    // Compacts old rows and shrinks the file. If the disk is too full for that, the store opens as it is.
+    private void ReclaimSpace(List<ContentHash> uncompacted)
+    {
+        try
+        {
+            if (uncompacted.Count > 0) new SqliteMigration(_connections, _catalog, _compactor, _options).CompactAll(uncompacted);
+            _diskSpace.ShrinkIfMostlyUnused();
+        }
+        catch (JournalException e) when (e.MayPass && e.Fault != JournalFault.InputOutput)
+        {
+            _options.Tell?.Invoke($"The store could not be made smaller, and is used as it is. {e.Message}");
+        }
+    }
+
+    // Call this under the write lock before reading any state for a write, because a reopening replaces that state.
+    private void BeginWriting()
+    {
+        _connections.ThrowIfClosed();
+        if (_connections.NeedsReopening) Reopen();
+    }
+
+    private void Reopen()
+    {
+        _connections.Reopen(_catalog.IsContainedIn, _options.BytesMax);
+        _locator.Reset();
+        _blockCache.Clear();
+        LoadObjects();
+        foreach (var o in _catalog.All) _compactor.Schedule(o);
+        _connections.MarkOpened();
+    }
+
+    // Scans the object again under the write lock, because successors of the damaged records may have been appended since the read.
+    private List<QuarantinedRecord> Repair(SqliteObject o, IReadOnlyDictionary<long, string> damaged)
+    {
+        lock (_writeLock)
+        {
+            BeginWriting();
+            var quarantined = new List<QuarantinedRecord>();
+            bool wasDropped = !_catalog.TryGet(o.Hash, out var current) || current.Id != o.Id;
+            if (wasDropped) return quarantined;
+            var repaired = _repair.Repair(o, damaged, quarantined);
+            _locator.ClearRecent();
+            _blockCache.Clear();
+            _catalog.Put(repaired);
+            QuarantineSummary.Log(quarantined, _options.Tell);
+            return quarantined;
         }
     }
 
     private void PutSettingRow(string name, ReadOnlyMemory<byte>? value)
     {
-        if (value is { } bytes) _writer["INSERT OR REPLACE INTO setting VALUES (?, ?)"].Bind(name).Bind(bytes.Span).Run();
-        else _writer["DELETE FROM setting WHERE name = ?"].Bind(name).Run();
+        var writer = _connections.Writer;
+        if (value is { } bytes) writer["INSERT OR REPLACE INTO setting VALUES (?, ?)"].Bind(name).Bind(bytes.Span).Run();
+        else writer["DELETE FROM setting WHERE name = ?"].Bind(name).Run();
     }
 
-    // Nothing is changed in a file before it is known to be ours, and whole.
-    private static int? Prepare(SqliteSession session, string path, long? bytesMax)
-    {
-        int? migratedFrom = SqliteSchema.Migrate(session, path);
-        session.Number("PRAGMA journal_mode = WAL");
-        session.Execute("PRAGMA synchronous = FULL");
-        session.Execute($"PRAGMA wal_autocheckpoint = {CheckpointPages}");
-        session.Execute($"PRAGMA journal_size_limit = {WalBytesKept}");
-        long pageBytes = session.Number("PRAGMA page_size");
-        if (bytesMax is { } max) session.Number($"PRAGMA max_page_count = {Math.Max(1, max / pageBytes)}");
-
-        // With the log folded in, the file must be as long as its header says; SQLite looks only when it meets a missing page.
-        // A tool that reads the file at this moment keeps the log from being folded in, and so does a full disk; then there is nothing to compare.
-        if (!TryFoldLog(session)) return migratedFrom;
-        long expected = session.Number("PRAGMA page_count") * pageBytes, length = new FileInfo(path).Length;
-        if (length < expected) throw JournalFaults.Of(JournalFault.Corrupt, path, $"the file was cut short: {length} bytes of {expected}");
-        return migratedFrom;
-    }
-
-    private static bool TryFoldLog(SqliteSession session)
-    {
-        try
-        {
-            return session.Number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
-        }
-        catch (JournalException e) when (e.Fault == JournalFault.Full)
-        {
-            return false;
-        }
-    }
-
-    /// <summary>Folds the log into the file and lets go of the store.</summary>
-    public void Dispose()
-    {
-        lock (_writing)
-        {
-            if (_disposed) return;
-            _disposed = true;
-            CloseReaders();
-            if (!_frozen && !_isLost) FoldRests();
-            _writer.Dispose();
-            _lock.Dispose();
-        }
-    }
-
-    private void CloseReaders()
-    {
-        while (_readers.TryPop(out var reader)) reader.Dispose();
-    }
-
-    private const int WriterCacheKibibytes = 32 << 10;
-    private const int ReaderCacheKibibytes = 2 << 10;
-    private const int ReadersKept = 16;
-    private const int RecentMax = 1 << 14;
-    private const int CheckpointPages = 4000;
-    private const int WalBytesKept = 64 << 20;
-    private static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(10);   // so long a thread of many may wait
+    private const int ReadAttemptsMax = 3;
+    private const string ProbeSetting = "journal/trial";
 }

@@ -2,23 +2,12 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>The person that all nodes of the database share, and the erasure of a recovery phrase that was stored whole.</summary>
-public sealed partial class PostgresJournal : IKeepsPhrase
+/// <summary>Rewrites the PostgreSQL table <c>setting</c>, to erase a recovery phrase that an older release stored in full.</summary>
+internal static class SettingTableRewrite
 {
-    IKeyFile? IKeepsPhrase.RecoveryKey { get; set; }
-
-    bool IKeepsPhrase.TryReplaceSetting(string name, byte[]? before, byte[] value) => Read(connection => before is null
-        ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO NOTHING", name, value)
-        : connection.Execute("UPDATE setting SET value = $2 WHERE name = $1 AND value = $3", name, value, before)) == 1;
-
-    // The server's write-ahead log keeps the old values until it uses its files again.
-    void IKeepsPhrase.EraseOldValues()
-    {
-        if (Read(WhyNotRewritten) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_link.Store}: {why}.");
-    }
-
-    // VACUUM FULL only warns if it may not, and it copies old rows that an open transaction can still see. So its result is looked up.
-    private static string? WhyNotRewritten(NpgsqlConnection connection)
+    /// <summary>Rewrites the table. Returns null on success, or the reason why old rows may remain.</summary>
+    /// <remarks>The result is checked, because VACUUM FULL only warns if it lacks permission, and it copies old rows that an open transaction can see.</remarks>
+    internal static string? Run(NpgsqlConnection connection)
     {
         const string FileOfTable = "SELECT pg_relation_filenode('setting')::text";
         const string IsPast = "SELECT age(relfrozenxid) <= age($1::text::xid) FROM pg_class WHERE oid = 'setting'::regclass";

@@ -1,25 +1,17 @@
+using System.Collections.Concurrent;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
 using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Putting aside what is damaged.</summary>
-public sealed partial class PostgresJournal
+/// <summary>Moves the damaged records of a PostgreSQL store and their successors to the quarantine, and recounts the object.</summary>
+/// <remarks>The caller holds the journal's write lock.</remarks>
+/// <param name="heldObjects">The objects that this journal has acquired for writing. A repair updates their counts.</param>
+internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObject> heldObjects)
 {
-    // Looks again with the object's row locked, since more can have been appended on top of what a reader found damaged.
-    private List<QuarantinedRecord> Repair(ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
-    {
-        lock (_writing)
-        {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            var quarantined = Ask(() => _link.Write(connection => Rescan(connection, objectId, objectNumber, damaged)));
-            QuarantineSummary.Log(quarantined, _link.Outage.Tell);
-            return quarantined;
-        }
-    }
-
-    private List<QuarantinedRecord> Rescan(NpgsqlConnection connection, ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
+    /// <summary>Scans and repairs one object in one transaction, with its row locked. Returns the newly quarantined records.</summary>
+    internal List<QuarantinedRecord> Rescan(NpgsqlConnection connection, ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
     {
         var quarantined = new List<QuarantinedRecord>();
         using var transaction = connection.BeginTransaction();
@@ -65,7 +57,7 @@ public sealed partial class PostgresJournal
     // A writer elsewhere holds a log with records that are gone now: it is fenced. A writer here learns by its own reading.
     private void Recount(NpgsqlConnection connection, ContentHash objectId, long number, Epoch epoch, IndexScan scan, IndexCounts counts, bool anyQuarantined)
     {
-        bool isHeldHere = _held.TryGetValue(objectId, out var held) && held.Epoch == epoch;
+        bool isHeldHere = heldObjects.TryGetValue(objectId, out var held) && held.Epoch == epoch;
         if (!isHeldHere) epoch = new((long)connection.Scalar("SELECT nextval('epoch')")!);
         long from = RecordCode.Place(number, 0), to = RecordCode.Place(number + 1, 0);
         // Never lower than it was: a number is not given twice, so nothing old can be taken for something new.
@@ -78,33 +70,9 @@ public sealed partial class PostgresJournal
             number, epoch.Number, scan.Intact, next, FrontierCode.Write(objectId, scan.Intact, scan.Frontier), bytes);
         if (!isHeldHere) return;
         // If this is not committed, the next write of ours finds that something has changed, and is fenced.
-        _held.TryUpdate(objectId, new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, held!.AnyQuarantined || anyQuarantined), held);
+        heldObjects.TryUpdate(objectId, new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, held!.AnyQuarantined || anyQuarantined), held);
     }
 
     private static long Sum(NpgsqlConnection connection, string what, string table, long from, long to) =>
         (long)connection.Scalar($"SELECT coalesce(sum({what}), 0)::bigint FROM {table} WHERE place >= $1 AND place < $2", from, to)!;
-
-    /// <inheritdoc/>
-    public IReadOnlyList<QuarantinedRecord> Quarantine => Read(connection =>
-    {
-        var records = new List<QuarantinedRecord>();
-        using var command = connection.Command("SELECT object, entry, reason FROM quarantine ORDER BY id");
-        using var rows = command.ExecuteReader();
-        while (rows.Read())
-        {
-            if (rows.GetFieldValue<byte[]>(0) is not { Length: ContentHash.SizeBytes } objectId) continue;
-            byte[]? hash = rows.IsDBNull(1) ? null : rows.GetFieldValue<byte[]>(1);
-            ContentHash? entry = hash is { Length: ContentHash.SizeBytes } ? ContentHash.FromDigest(hash) : null;
-            records.Add(new(ContentHash.FromDigest(objectId), entry, rows.GetString(2)));
-        }
-        return records;
-    });
-
-    /// <inheritdoc/>
-    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _held.TryGetValue(objectId, out var held) && !held.AnyQuarantined
-        ? 0
-        : Read(connection => (int)(long)connection.Scalar("SELECT count(*) FROM quarantine WHERE object = $1", objectId.ToBytes())!);
-
-    /// <inheritdoc/>
-    public void ForgetQuarantine() => Read(connection => connection.Execute("DELETE FROM quarantine"));
 }

@@ -1,0 +1,152 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>The objects of a SQLite store with their counts, heads and sizes: the table <c>object</c> and its copy in memory.</summary>
+/// <remarks>
+/// Any thread may read the copy. Changes need the journal's write lock.
+/// The methods that write rows leave the copy unchanged, so that the caller can <see cref="Put"/> the object after the commit.
+/// </remarks>
+internal sealed class SqliteCatalog(SqliteConnections connections)
+{
+    private readonly ConcurrentDictionary<ContentHash, SqliteObject> _objects = [];
+    private long _lastObjectNumber;
+
+    private SqliteSession Writer => connections.Writer;
+
+    /// <summary>A snapshot of all objects, in no particular order.</summary>
+    internal ICollection<SqliteObject> All => _objects.Values;
+
+    /// <summary>All objects, without a snapshot. Use it at start-up, because a snapshot takes all locks and so starts lock tracing.</summary>
+    internal IEnumerable<KeyValuePair<ContentHash, SqliteObject>> AllWithoutLocking => _objects;
+
+    internal SqliteObject this[ContentHash objectId] => _objects[objectId];
+
+    internal bool TryGet(ContentHash objectId, [MaybeNullWhen(false)] out SqliteObject o) => _objects.TryGetValue(objectId, out o);
+
+    /// <summary>Adds or replaces the object in memory, where readers see it.</summary>
+    internal void Put(SqliteObject o) => _objects[o.Hash] = o;
+
+    /// <summary>Removes the object from memory. Returns false if it is unknown.</summary>
+    internal bool TryRemove(ContentHash objectId, [MaybeNullWhen(false)] out SqliteObject o) => _objects.TryRemove(objectId, out o);
+
+    /// <summary>Reads all objects into memory, without their sizes.</summary>
+    /// <param name="backlogMax">The most uncompacted entries that an object has in normal operation.</param>
+    /// <returns>The objects whose stored heads are missing or damaged, and the objects that must be compacted at opening.</returns>
+    internal (List<SqliteObject> Untrusted, List<ContentHash> Uncompacted) Load(long backlogMax)
+    {
+        var (untrusted, uncompacted) = (new List<SqliteObject>(), new List<ContentHash>());
+        var rows = Writer["SELECT id, hash, entries, next, frontier, folded FROM object ORDER BY id"];
+        while (rows.Step())
+        {
+            // No caller can request an object whose id is not a valid hash. Its records stay, for salvage by hand.
+            if (rows.Blob(1) is not { Length: ContentHash.SizeBytes } hash) continue;
+            var id = ContentHash.FromDigest(hash);
+            bool trusted = FrontierCode.TryRead(id, rows.Integer(2), rows.Blob(4), out var frontier);
+            var o = new SqliteObject(rows.Integer(0), id, rows.Integer(2), rows.Integer(3), frontier) { CompactedBelow = rows.Integer(5) };
+            Put(o);
+            if (!trusted) untrusted.Add(o);
+            // Either a release without blocks wrote the object, or its compaction was interrupted.
+            if (rows.IsNull(5) || o.Uncompacted > backlogMax) uncompacted.Add(id);
+        }
+        return (untrusted, uncompacted);
+    }
+
+    /// <summary>Reads the sizes of the loaded objects. Older releases stored no sizes, so those are measured once and saved.</summary>
+    internal void LoadSizes()
+    {
+        _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.Number("SELECT COALESCE(MAX(id), 0) FROM object"));
+        var sizes = new Dictionary<long, long?>();
+        var rows = Writer["SELECT id, bytes FROM object"];
+        while (rows.Step()) sizes[rows.Integer(0)] = rows.IsNull(1) ? null : rows.Integer(1);
+        var unmeasured = new List<SqliteObject>();
+        foreach (var (_, o) in _objects)
+        {
+            if (sizes[o.Id] is { } bytes) Put(o with { Bytes = bytes });
+            else unmeasured.Add(o);
+        }
+        if (unmeasured.Count == 0) return;
+        Writer.Transact(() =>
+        {
+            foreach (var o in unmeasured)
+            {
+                var measured = o with { Bytes = Measure(o.Id) };
+                WriteSize(measured);
+                Put(measured);
+            }
+        });
+    }
+
+    /// <summary>Returns whether the store behind a newly opened connection contains every entry that this journal has committed.</summary>
+    /// <remarks>
+    /// An entry is stored only after its predecessors, so a store that has an object's heads has the whole object.
+    /// If the heads are too many to be recorded, only the number of entries is compared.
+    /// </remarks>
+    internal bool IsContainedIn(SqliteSession session)
+    {
+        if (SqliteSchema.VersionOf(session, connections.Path) != SqliteSchema.Version) return false;
+        var names = new SqliteNames();
+        foreach (var o in _objects.Values)
+        {
+            var row = session["SELECT id, entries FROM object WHERE hash = ?"].Bind(o.Hash.ToBytes());
+            bool exists = row.Step();
+            var (id, entries) = exists ? (row.Integer(0), row.Integer(1)) : default;
+            row.Reset();
+            if (entries < o.Entries) return false;
+            if (!(o.Frontier ?? Position.Empty).All(head => SqliteEntryLocator.Contains(session, names, id, head))) return false;
+        }
+        return true;
+    }
+
+    /// <summary>Inserts the row of a new, empty object.</summary>
+    internal SqliteObject Insert(ContentHash objectId)
+    {
+        // Never reuse the number of a dropped object, because a read that began before the drop would confuse the two.
+        long id = ++_lastObjectNumber;
+        Writer["INSERT INTO object (id, hash, entries, next) VALUES (?, ?, 0, 0)"].Bind(id).Bind(objectId.ToBytes()).Run();
+        return new(id, objectId, 0, 0, Position.Empty);
+    }
+
+    /// <summary>Deletes the object's row and all of its entries.</summary>
+    internal void DeleteRows(SqliteObject o)
+    {
+        foreach (string table in new[] { "entry", "payload", "block" })
+        {
+            Writer[$"DELETE FROM {table} WHERE place >= ? AND place < ?"]
+                .Bind(RecordCode.Place(o.Id, 0)).Bind(RecordCode.Place(o.Id + 1, 0)).Run();
+        }
+        Writer["DELETE FROM entry_name WHERE object = ?"].Bind(o.Id).Run();
+        Writer["DELETE FROM object WHERE id = ?"].Bind(o.Id).Run();
+    }
+
+    internal void WriteCounts(SqliteObject o) =>
+        Writer["UPDATE object SET entries = ?, next = ?, frontier = ?, folded = ? WHERE id = ?"]
+            .Bind(o.Entries).Bind(o.Next).Bind(FrontierCode.Write(o.Hash, o.Entries, o.Frontier)).Bind(o.CompactedBelow).Bind(o.Id).Run();
+
+    internal void WriteSize(SqliteObject o) => Writer["UPDATE object SET bytes = ? WHERE id = ?"].Bind(o.Bytes).Bind(o.Id).Run();
+
+    internal void WriteCompactedBelow(SqliteObject o) =>
+        Writer["UPDATE object SET folded = ? WHERE id = ?"].Bind(o.CompactedBelow).Bind(o.Id).Run();
+
+    /// <summary>Computes an object's size in bytes from its rows and blocks.</summary>
+    internal long Measure(long objectNumber)
+    {
+        long bytes = 0;
+        (string Expression, string Table)[] sizes =
+        [
+            ($"LENGTH(prev) + LENGTH(tags) + {JournalEntry.OverheadBytes}", "entry"),
+            ("LENGTH(body)", "payload"),
+            ("bytes", "block"),
+        ];
+        foreach (var (expression, table) in sizes)
+        {
+            var row = Writer[$"SELECT COALESCE(SUM({expression}), 0) FROM {table} WHERE place >= ? AND place < ?"]
+                .Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));
+            bytes += row.First() ?? 0;
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,176 @@
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Compaction of a SQLite store: replaces the oldest rows of an object with one compressed block.</summary>
+/// <remarks>
+/// One transaction deletes the rows and inserts the block, so after a crash each entry is in exactly one of the two.
+/// That transaction is not flushed until the next normal commit: a power failure loses only the compaction.
+/// All members except <see cref="IsBehind"/> need the journal's write lock.
+/// </remarks>
+internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatalog catalog, SqliteEntryLocator locator, SqliteOptions options)
+{
+    // The objects that have enough rows for a block.
+    private readonly HashSet<ContentHash> _pending = [];
+
+    // The objects that were appended to since the store was opened.
+    private readonly HashSet<ContentHash> _appended = [];
+
+    private SqliteSession Writer => connections.Writer;
+
+    /// <summary>Whether some object has enough rows for a block.</summary>
+    internal bool HasPending => _pending.Count > 0;
+
+    /// <summary>Whether an object has so many rows that the next commit should wait until one block is compacted.</summary>
+    internal bool IsBehind { get; set; }
+
+    /// <summary>The number of uncompacted entries of one object above which compaction is behind.</summary>
+    internal long BacklogMax => (long)options.BlockEntries * PendingBlocksMax;
+
+    /// <summary>Schedules the object for compaction if it has enough rows for a block.</summary>
+    internal void Schedule(SqliteObject o)
+    {
+        if (o.Uncompacted < options.BlockEntries) return;
+        _pending.Add(o.Hash);
+        IsBehind |= o.Uncompacted > BacklogMax;
+    }
+
+    /// <summary>Records that entries of the object were committed, and schedules it for compaction if needed.</summary>
+    internal void OnAppended(SqliteObject o)
+    {
+        _appended.Add(o.Hash);
+        Schedule(o);
+    }
+
+    /// <summary>Compacts one block of a scheduled object, in its own transaction. Requires <see cref="HasPending"/>.</summary>
+    internal void CompactNext()
+    {
+        var id = _pending.First();
+        // Remove the object first, so that a failure does not block the other objects.
+        _pending.Remove(id);
+        if (!catalog.TryGet(id, out var o)) return;
+        connections.WithoutFlush(() => connections.Commit(() => o = CompactOldest(o, allowPartial: false)));
+        catalog.Put(o);
+        Schedule(o);
+    }
+
+    /// <summary>Compacts rows that do not fill a block, so that an app with many short runs also ends up with few rows.</summary>
+    /// <remarks>To keep closing fast, this covers only a limited number of the objects that were appended to.</remarks>
+    internal void CompactBeforeClosing()
+    {
+        var objects = _appended
+            .Select(id => catalog.TryGet(id, out var o) ? o : null)
+            .Where(o => o is not null && o.Uncompacted >= options.BlockEntries / PartialBlockDivisor)
+            .Take(ObjectsAtClosingMax)
+            .ToArray();
+        if (objects.Length == 0) return;
+        try
+        {
+            connections.WithoutFlush(() => Writer.Transact(() =>
+            {
+                foreach (var o in objects) catalog.Put(CompactOldest(o!, allowPartial: true));
+            }));
+        }
+        catch (JournalException)
+        {
+            // The entries stay stored as rows. If the disk has a problem, a write has reported it or will report it.
+        }
+    }
+
+    /// <summary>Compacts the object's oldest rows into one block, in the caller's transaction. Returns the updated object.</summary>
+    internal SqliteObject CompactOldest(SqliteObject o, bool allowPartial)
+    {
+        var run = ReadRun(o, allowPartial, out long next);
+        if (run.Count > 0)
+        {
+            DeleteRows(o, next - run.Count, run);
+            WriteBlock(o, next - run.Count, run);
+        }
+        if (next == o.CompactedBelow) return o;
+        o = o with { CompactedBelow = next };
+        catalog.WriteCompactedBelow(o);
+        return o;
+    }
+
+    /// <summary>Stores consecutive records as one block. The first has the arrival number <paramref name="first"/>.</summary>
+    internal void WriteBlock(SqliteObject o, long first, List<LooseRecord> records)
+    {
+        SqliteBlock.Write(Writer, o.Hash, RecordCode.Place(o.Id, first), records, DistanceBeforeBlock);
+
+        int DistanceBeforeBlock(ContentHash mentioned)
+        {
+            long number = locator.NumberOfMentioned(o, mentioned) ?? first;
+            return number < first ? (int)(first - 1 - number) : -1;
+        }
+    }
+
+    /// <summary>Reads the oldest uncompacted rows that fit into one block.</summary>
+    /// <remarks>A damaged row ends the run. It stays until a read finds it, because only then can the open object learn of the damage.</remarks>
+    /// <param name="o">The object.</param>
+    /// <param name="allowPartial">Whether to return rows that do not fill a block. If false, the result is then empty.</param>
+    /// <param name="next">The arrival number after the returned rows and any skipped ones.</param>
+    internal List<LooseRecord> ReadRun(SqliteObject o, bool allowPartial, out long next)
+    {
+        var run = new List<LooseRecord>();
+        next = o.CompactedBelow;
+        int bytes = 0;
+        bool isFull = false;
+        var rows = Writer[
+            """
+            SELECT e.place, e.hash, e.payload_hash, e.prev, e.tags, e.checksum, p.body, p.checksum FROM entry e LEFT JOIN payload p ON p.place = e.place
+            WHERE e.place >= ? AND e.place < ? ORDER BY e.place
+            """].Bind(RecordCode.Place(o.Id, o.CompactedBelow)).Bind(RecordCode.Place(o.Id + 1, 0));
+        while (!isFull && rows.Step())
+        {
+            long number = RecordCode.Number(rows.Integer(0));
+            bool isIntact = IsIntact(rows, o.Hash);
+            int size = rows.Blob(3).Length + rows.Blob(4).Length + rows.Blob(6).Length;
+            if (run.Count > 0 && (number != next || !isIntact || bytes + size > options.BlockBytes))
+            {
+                // The block ends before this row.
+                isFull = true;
+                break;
+            }
+            next = number + 1;
+            if (!isIntact) continue;
+            run.Add(new(ContentHash.FromDigest(rows.Blob(1)), rows.Blob(3).ToArray(), rows.Blob(4).ToArray(), rows.Blob(6).ToArray()));
+            bytes += size;
+            isFull = run.Count >= options.BlockEntries || bytes >= options.BlockBytes;
+        }
+        rows.Reset();
+        if (isFull || allowPartial) return run;
+        next -= run.Count;
+        return [];
+    }
+
+    /// <summary>Deletes the rows of consecutive records. The first has the arrival number <paramref name="first"/>.</summary>
+    internal void DeleteRows(SqliteObject o, long first, List<LooseRecord> run)
+    {
+        long place = RecordCode.Place(o.Id, first);
+        for (int i = 0; i < run.Count; i++)
+        {
+            Writer["DELETE FROM entry_name WHERE object = ? AND prefix = ? AND place = ?"]
+                .Bind(o.Id).Bind(RecordCode.Prefix(run[i].Entry)).Bind(place + i).Run();
+        }
+        foreach (string table in RowTables)
+        {
+            Writer[$"DELETE FROM {table} WHERE place >= ? AND place < ?"].Bind(place).Bind(place + run.Count).Run();
+        }
+    }
+
+    private static bool IsIntact(SqliteStatement row, ContentHash objectId)
+    {
+        long place = row.Integer(0);
+        var hash = row.Blob(1);
+        if (hash.Length != ContentHash.SizeBytes || row.IsNull(6)) return false;
+        return RecordCode.Checksum(objectId, place, hash, row.Blob(2), row.Blob(3), row.Blob(4)) == row.Integer(5)
+            && RecordCode.PayloadChecksum(place, hash, row.Blob(6)) == row.Integer(7);
+    }
+
+    private static readonly string[] RowTables = ["entry", "payload"];
+    private const int PendingBlocksMax = 8;
+
+    // At closing, rows are compacted if they fill at least an eighth of a block.
+    private const int PartialBlockDivisor = 8;
+    private const int ObjectsAtClosingMax = 100;
+}

@@ -1,0 +1,220 @@
+using System.Collections.Concurrent;
+using Microsoft.Data.Sqlite;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>The open files of a SQLite store: the lock file, one connection for writing, and a pool for reading.</summary>
+/// <remarks>
+/// Any thread may call <see cref="Rent"/>. Writing, reopening and closing need the journal's write lock.
+/// <see cref="Reopen"/> replaces all connections, so do not store <see cref="Writer"/> in a field.
+/// </remarks>
+internal sealed class SqliteConnections(string path, FileStream lockFile, SqliteSession writer)
+{
+    private readonly StoreFileIdentity _files = new(path);
+    private FileStream _lockFile = lockFile;
+    private ConcurrentStack<SqliteSession> _readers = [];
+    private volatile bool _hasDiskFailed;
+    private volatile bool _isClosed;
+
+    /// <summary>The path of the database file.</summary>
+    internal string Path => path;
+
+    /// <summary>The only connection that writes.</summary>
+    internal SqliteSession Writer { get; private set; } = writer;
+
+    /// <summary>Whether the store was opened as immutable, because it is a backup or its folder is read-only.</summary>
+    internal bool IsReadOnly { get; init; }
+
+    /// <summary>Whether the store is read-only and predates blocks, so each reader needs <see cref="SqliteSchema.Overlay"/>.</summary>
+    internal bool NeedsOverlay { get; init; }
+
+    /// <summary>Whether a commit or a read has had an I/O error since the store was last opened.</summary>
+    internal bool HasDiskFailed => _hasDiskFailed;
+
+    /// <summary>Whether the journal has been disposed.</summary>
+    internal bool IsClosed => _isClosed;
+
+    /// <summary>Whether the store must be reopened before the next write, after an I/O error or a change of its files.</summary>
+    internal bool NeedsReopening => _hasDiskFailed || !_files.IsInPlace;
+
+    /// <summary>Throws if the journal has been disposed.</summary>
+    internal void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_isClosed, typeof(SqliteJournal));
+
+    /// <summary>Runs the work as one transaction. After an I/O error, the next write reopens the store.</summary>
+    internal void Commit(Action work)
+    {
+        try
+        {
+            Writer.Transact(work);
+        }
+        catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
+        {
+            _hasDiskFailed = true;
+            throw;
+        }
+    }
+
+    /// <summary>Runs work whose commits are not flushed. A power failure can undo them until the next normal commit.</summary>
+    internal void WithoutFlush(Action work)
+    {
+        Writer.Execute("PRAGMA synchronous = NORMAL");
+        try
+        {
+            work();
+        }
+        finally
+        {
+            Writer.Execute("PRAGMA synchronous = FULL");
+        }
+    }
+
+    /// <summary>Takes a reading connection from the pool, or opens one, and begins a read transaction on it.</summary>
+    internal RentedReader Rent()
+    {
+        ThrowIfClosed();
+        var readers = _readers;
+        if (!readers.TryPop(out var session))
+        {
+            // If the files have changed, a new connection would read a different store.
+            if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
+            var mode = IsReadOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite;
+            session = new(path, mode, ReaderCacheKibibytes, frozen: IsReadOnly);
+            if (NeedsOverlay) SqliteSchema.Overlay(session);
+            session.Execute("PRAGMA query_only = 1");
+        }
+        // All of the caller's queries see the same state, even if the writer commits meanwhile.
+        session["BEGIN"].Run();
+        return new(this, readers, session);
+    }
+
+    /// <summary>Replaces the lock and all connections with new ones to the files that are at the path now.</summary>
+    /// <param name="hasAllEntries">Checks that the newly opened store contains every acknowledged entry.</param>
+    /// <param name="bytesMax">The size limit of the database file in bytes, or null for no limit.</param>
+    /// <exception cref="JournalException">The store is missing, lacks entries or cannot be opened. A later call may succeed.</exception>
+    internal void Reopen(Func<SqliteSession, bool> hasAllEntries, long? bytesMax)
+    {
+        if (!File.Exists(path)) throw _files.MissingError("it was deleted or moved, or its disk was taken away");
+        bool isSameFile = _files.IsSameDatabase;
+        if (isSameFile) TryRescueLog();
+        SqliteSession? reopened = null;
+        // Release the old lock first, because it may be on the same file that is locked next.
+        _lockFile.Dispose();
+        try
+        {
+            _lockFile = StoreLock.Take(path);
+            if (!isSameFile) SqliteLog.SetAsideIfForeign(path);
+            reopened = new(path, SqliteOpenMode.ReadWrite, WriterCacheKibibytes);
+            bool isComplete = hasAllEntries(reopened);
+            reopened.EndRead();
+            if (!isComplete) throw _files.MissingError("another store is in its place, which lacks some of what was stored");
+            Prepare(reopened, path, bytesMax);
+            reopened.FoldLogAtClose();
+        }
+        catch (JournalException e)
+        {
+            reopened?.Dispose();
+            _lockFile.Dispose();
+            throw e.MayPass ? e : new JournalException(e.Fault, e.Message, e) { MayPass = true };
+        }
+        Writer.Dispose();
+        Writer = reopened;
+        CloseReaders();
+        _readers = [];
+    }
+
+    /// <summary>Completes an opening or reopening: records the files that are now in use, and clears an earlier I/O error.</summary>
+    internal void MarkOpened()
+    {
+        _files.Record();
+        _hasDiskFailed = false;
+    }
+
+    /// <summary>Refuses further calls and closes the idle readers. A rented reader is closed when it is returned.</summary>
+    internal void BeginClosing()
+    {
+        _isClosed = true;
+        CloseReaders();
+    }
+
+    /// <summary>Closes the writing connection, and then releases the lock file.</summary>
+    internal void FinishClosing()
+    {
+        Writer.Dispose();
+        _lockFile.Dispose();
+    }
+
+    /// <summary>Migrates the schema, configures a writing connection, and checks that the file is not truncated.</summary>
+    /// <remarks>Migration runs first, because it refuses the database of another program before anything is written.</remarks>
+    /// <returns>The schema version that was found (0 for a new store), or null if it was already current.</returns>
+    internal static int? Prepare(SqliteSession session, string path, long? bytesMax)
+    {
+        int? migratedFrom = SqliteSchema.Migrate(session, path);
+        session.Number("PRAGMA journal_mode = WAL");
+        session.Execute("PRAGMA synchronous = FULL");
+        session.Execute($"PRAGMA wal_autocheckpoint = {CheckpointPages}");
+        session.Execute($"PRAGMA journal_size_limit = {WalBytesMax}");
+        long pageBytes = session.Number("PRAGMA page_size");
+        if (bytesMax is { } max) session.Number($"PRAGMA max_page_count = {Math.Max(1, max / pageBytes)}");
+
+        // After a checkpoint, the file must be as long as its header says. SQLite notices only when it reads a missing page.
+        // Another reader of the file, or a full disk, can prevent the checkpoint. Then the lengths cannot be compared.
+        if (!TryCheckpoint(session)) return migratedFrom;
+        long expected = session.Number("PRAGMA page_count") * pageBytes, length = new FileInfo(path).Length;
+        if (length < expected) throw JournalFaults.Of(JournalFault.Corrupt, path, $"the file was cut short: {length} bytes of {expected}");
+        return migratedFrom;
+    }
+
+    /// <summary>Copies the write-ahead log into the database and empties it. Returns false if a reader or a full disk prevents that.</summary>
+    internal static bool TryCheckpoint(SqliteSession session)
+    {
+        try
+        {
+            return session.Number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+        }
+        catch (JournalException e) when (e.Fault == JournalFault.Full)
+        {
+            return false;
+        }
+    }
+
+    // A user may have deleted the write-ahead log. While that file is still open, a checkpoint can save its commits.
+    private void TryRescueLog()
+    {
+        try
+        {
+            TryCheckpoint(Writer);
+        }
+        catch (JournalException)
+        {
+            // The disk has failed. Reopening checks next whether all entries are still there.
+        }
+    }
+
+    private void CloseReaders()
+    {
+        while (_readers.TryPop(out var reader)) reader.Dispose();
+    }
+
+    /// <summary>A reading connection with an open read transaction. Dispose it to return it to the pool.</summary>
+    internal readonly struct RentedReader(SqliteConnections owner, ConcurrentStack<SqliteSession> pool, SqliteSession session) : IDisposable
+    {
+        internal SqliteSession Session => session;
+
+        public void Dispose()
+        {
+            session.EndRead();
+            owner._hasDiskFailed |= session.HasFailed;
+            // If the pool has been replaced, the store was reopened, and this connection still has the old files.
+            bool isReusable = pool == owner._readers && !session.HasFailed && pool.Count < IdleReadersMax;
+            if (isReusable) pool.Push(session);
+            else session.Dispose();
+            if (owner._isClosed) owner.CloseReaders();
+        }
+    }
+
+    internal const int WriterCacheKibibytes = 32 << 10;
+    private const int ReaderCacheKibibytes = 2 << 10;
+    private const int IdleReadersMax = 16;
+    private const int CheckpointPages = 4000;
+    private const int WalBytesMax = 64 << 20;
+}

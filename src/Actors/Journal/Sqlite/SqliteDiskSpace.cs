@@ -1,0 +1,61 @@
+using System.Globalization;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Free space of a SQLite store: measures it, and rewrites the file (VACUUM) to shrink it or to erase deleted data.</summary>
+/// <remarks>
+/// VACUUM copies all data through the write-ahead log, so it needs free disk space of twice the data's size.
+/// The caller holds the journal's write lock, or is still opening the store.
+/// </remarks>
+internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptions options)
+{
+    private SqliteSession Writer => connections.Writer;
+
+    /// <summary>Returns the bytes of the unused pages inside the file. Later writes reuse those pages.</summary>
+    internal long UnusedBytes() => Writer.Number("PRAGMA freelist_count") * Writer.Number("PRAGMA page_size");
+
+    /// <summary>Shrinks a file that is at least half unused, if the rewrite is short enough and fits on the disk.</summary>
+    internal void ShrinkIfMostlyUnused()
+    {
+        long pageBytes = Writer.Number("PRAGMA page_size");
+        long free = Writer.Number("PRAGMA freelist_count") * pageBytes;
+        long all = Writer.Number("PRAGMA page_count") * pageBytes;
+        if (free < FreeBytesMin || free < all / 2) return;
+        if (all - free > options.RewrittenBytesMax) return;
+        long needed = 2 * (all - free);
+        if (JournalFaults.RoomBeside(connections.Path) is { } available && available < needed + FreeBytesMin)
+        {
+            options.Tell?.Invoke(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{free >> 20} MiB of the store {connections.Path} are free. "
+                    + $"To give them back, {(needed + FreeBytesMin) >> 20} MiB have to be free on the disk "
+                    + $"while it is opened; until then they are used for what is written"));
+            return;
+        }
+        if (all - free > LogAboveBytes)
+            options.Tell?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
+        Writer.Execute("VACUUM");
+        SqliteConnections.TryCheckpoint(Writer);
+    }
+
+    /// <summary>Rewrites the file and empties its log, to erase a recovery phrase that an older release stored in full.</summary>
+    /// <remarks>Overwritten values remain in unused pages, in gaps of used pages, and in the write-ahead log.</remarks>
+    /// <exception cref="JournalException">The disk is too full, or a reader keeps the log from being emptied.</exception>
+    internal void EraseOldValues()
+    {
+        string path = connections.Path;
+        long used = (Writer.Number("PRAGMA page_count") - Writer.Number("PRAGMA freelist_count")) * Writer.Number("PRAGMA page_size");
+        if (JournalFaults.RoomBeside(path) < 2 * used)
+            throw JournalFaults.Of(JournalFault.Full, path, $"it has to be written anew, which needs {(2 * used >> 20) + 1} MiB on its disk");
+        if (used > LogAboveBytes) options.Tell?.Invoke("The store is written anew, once, to erase old copies of your recovery phrase");
+        Writer.EndRead();
+        Writer.Execute("VACUUM");
+        if (Writer.Number("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
+            throw JournalFaults.Of(JournalFault.Locked, path, "its log cannot be emptied while somebody reads it");
+    }
+
+    private const long FreeBytesMin = 1 << 20;
+
+    // A rewrite of more data than this takes long enough to be announced in the log.
+    private const long LogAboveBytes = 256 << 20;
+}

@@ -1,0 +1,49 @@
+namespace Hhs.Actors.Journal;
+
+/// <summary>Writes a large batch directly as blocks, which costs less than writing rows and compacting them later.</summary>
+/// <remarks>A batch of an attachment always counts as large, because a block holds raw bytes where a row holds Base64, a third more.</remarks>
+internal sealed class SqliteLargeBatch
+{
+    private readonly SqliteCompactor _compactor;
+    private readonly List<LooseRecord> _records;
+    private readonly int _blockBytes;
+
+    // The entries are spread evenly over the blocks, so that the last block is not tiny.
+    private readonly int _entriesPerBlock;
+    private int _bytes;
+
+    /// <summary>Begins a batch of <paramref name="entries"/> new entries. The object's former rows, <paramref name="tail"/>, precede them.</summary>
+    internal SqliteLargeBatch(SqliteCompactor compactor, SqliteOptions options, List<LooseRecord> tail, int entries)
+    {
+        (_compactor, _records, _blockBytes) = (compactor, tail, options.BlockBytes);
+        int blocks = (tail.Count + entries + options.BlockEntries - 1) / options.BlockEntries;
+        _entriesPerBlock = (tail.Count + entries + blocks - 1) / blocks;
+        foreach (var record in tail) _bytes += Size(record);
+    }
+
+    /// <summary>Adds an entry, after writing the current block if that is full.</summary>
+    internal void Add(SqliteObject o, JournalEntry entry, ReadOnlySpan<byte> prev)
+    {
+        var record = new LooseRecord(entry.Entry, prev.ToArray(), entry.Tags, entry.Payload);
+        bool isFull = _records.Count >= _entriesPerBlock || (_records.Count > 0 && _bytes + Size(record) > _blockBytes);
+        if (isFull) WriteBlock(o);
+        _records.Add(record);
+        _bytes += Size(record);
+    }
+
+    /// <summary>Writes the last block, and returns the object with all of its entries marked as compacted.</summary>
+    internal SqliteObject Finish(SqliteObject o)
+    {
+        if (_records.Count > 0) WriteBlock(o);
+        return o with { CompactedBelow = o.Next };
+    }
+
+    private void WriteBlock(SqliteObject o)
+    {
+        _compactor.WriteBlock(o, o.Next - _records.Count, _records);
+        _records.Clear();
+        _bytes = 0;
+    }
+
+    private static int Size(LooseRecord record) => record.Prev.Length + record.Tags.Length + record.Payload.Length;
+}

@@ -1,0 +1,149 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Reads payloads from the rows and blocks of a SQLite store, and verifies their checksums. Thread-safe.</summary>
+/// <param name="connections">The store's connections.</param>
+/// <param name="locator">Finds entries in blocks.</param>
+/// <param name="cache">The decompressed blocks.</param>
+/// <param name="repair">Repairs an object under the journal's write lock, and returns the newly quarantined records.</param>
+internal sealed class SqlitePayloadReader(
+    SqliteConnections connections,
+    SqliteEntryLocator locator,
+    UnpackedBlockCache cache,
+    Func<SqliteObject, IReadOnlyDictionary<long, string>, List<QuarantinedRecord>> repair)
+{
+    /// <summary>The arrival number after the last payload read. It is only a hint: a wrong value costs one more lookup.</summary>
+    internal long NextNumber { get; private set; }
+
+    /// <summary>Reads the payload of an entry whose arrival number is probably <paramref name="hint"/>. Returns false if it is not stored.</summary>
+    /// <exception cref="JournalException">The payload is damaged.</exception>
+    internal bool TryRead(SqliteObject o, ContentHash entry, long hint, out ReadOnlyMemory<byte> payload)
+    {
+        if (hint is < 0 or >= RecordCode.NumbersMax) hint = 0;
+        connections.ThrowIfClosed();
+        if (cache.TryRead(o.Id, hint, entry, out payload))
+        {
+            NextNumber = hint + 1;
+            return true;
+        }
+        // After records were removed, the caller's numbers are lower than the stored ones. A sequential read still hits the cache this way.
+        long next = NextNumber;
+        if (!cache.TryRead(o.Id, next, entry, out payload) && !TryReadStored(o, entry, hint, out next, out payload)) return false;
+        NextNumber = next + 1;
+        return true;
+    }
+
+    /// <summary>Checks the payload of a row against its checksum and its hash. Returns the kind of damage, or null if it is intact.</summary>
+    internal static string? VerifyRow(SqliteSession session, long objectNumber, long place, IndexedEntry entry, out int length)
+    {
+        length = 0;
+        if (!TryFindRow(session, objectNumber, entry.Header.Hash, out long found, out var payload, out var damage) || found != place)
+            return "the record is not to be found by its name";
+        length = payload.Length;
+        if (damage is not null) return damage;
+        if (!LiteralReader.TryRead(payload.Span, out var literal, out var why)) return $"the payload cannot be read ({why.Detail})";
+        return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
+    }
+
+    private bool TryReadStored(SqliteObject o, ContentHash entry, long hint, out long number, out ReadOnlyMemory<byte> payload)
+    {
+        number = 0;
+        for (bool isRetry = false; ; isRetry = true)
+        {
+            long place;
+            string? damage;
+            using (var reader = connections.Rent())
+            {
+                if (!TryFindPayload(reader.Session, o, entry, hint, out place, out payload, out damage)) return false;
+            }
+            number = RecordCode.Number(place);
+            if (damage is null) return true;
+            payload = default;
+            // Only the repair finds out which records of a damaged block are affected. If none are, the read is tried once more.
+            var damaged = damage == BlockDamage ? SqliteRepair.NoKnownDamage : new Dictionary<long, string> { [place] = damage };
+            if (repair(o, damaged).Count > 0 || isRetry)
+                throw JournalFaults.Of(JournalFault.DamagedRecord, connections.Path, $"entry {entry} of object {o.Hash}: {damage}");
+        }
+    }
+
+    private bool TryFindPayload(
+        SqliteSession session,
+        SqliteObject o,
+        ContentHash entry,
+        long hint,
+        out long place,
+        out ReadOnlyMemory<byte> payload,
+        out string? damage)
+    {
+        bool isHintInBlock = hint < o.CompactedBelow;
+        bool isAtHint = isHintInBlock && SqliteNames.IsAt(session, o.Id, hint, entry);
+        if (isAtHint && TryReadBlock(session, o, entry, hint, out place, out payload, out damage)) return true;
+        if (TryFindRow(session, o.Id, entry, out place, out payload, out damage)) return true;
+        if (locator.FindInBlocks(session, o.Id, entry) is not { } number)
+        {
+            // The entry may be in the hinted block, with its stored hash damaged.
+            return isHintInBlock && TryReadBlock(session, o, entry, hint, out place, out payload, out damage);
+        }
+        place = RecordCode.Place(o.Id, number);
+        return cache.TryRead(o.Id, number, entry, out payload) || TryReadBlock(session, o, entry, number, out place, out payload, out damage);
+    }
+
+    // Returns false if no block has the entry at that number. For a damaged block it returns true with the damage, because the entry may be in it.
+    private bool TryReadBlock(
+        SqliteSession session,
+        SqliteObject o,
+        ContentHash entry,
+        long number,
+        out long place,
+        out ReadOnlyMemory<byte> payload,
+        out string? damage)
+    {
+        (place, payload, damage) = (RecordCode.Place(o.Id, number), default, null);
+        long generation = cache.Generation;
+        if (SqliteBlock.At(session, o.Hash, place) is not { } block || (block.IsIntact && !block.Has(place, entry))) return false;
+        if (block.Unpack() is not { } unpacked)
+        {
+            damage = BlockDamage;
+            return true;
+        }
+        if (!unpacked.TryRead(place, entry, out payload)) return false;
+        // Do not cache the pieces of an attachment, because they would evict all other blocks.
+        if (block.Count == 1 && AttachmentPayloads.IsText(payload)) return true;
+        cache.Add(unpacked, generation);
+        return true;
+    }
+
+    private static bool TryFindRow(
+        SqliteSession session,
+        long objectNumber,
+        ContentHash entry,
+        out long place,
+        out ReadOnlyMemory<byte> payload,
+        out string? damage)
+    {
+        (place, payload, damage) = (0, default, null);
+        Span<byte> hash = stackalloc byte[ContentHash.SizeBytes];
+        entry.CopyTo(hash);
+        var row = session[
+            """
+            SELECT e.place, p.body, p.checksum FROM entry_name n JOIN entry e ON e.place = n.place LEFT JOIN payload p ON p.place = n.place
+            WHERE n.object = ? AND n.prefix = ? AND e.hash = ?
+            """].Bind(objectNumber).Bind(RecordCode.Prefix(entry)).Bind(hash);
+        if (!row.Step()) return false;
+        place = row.Integer(0);
+        if (row.IsNull(1)) damage = "the payload is missing";
+        else
+        {
+            var body = row.Blob(1);
+            if (RecordCode.PayloadChecksum(place, hash, body) != row.Integer(2)) damage = "the payload does not match its checksum";
+            payload = body.ToArray();
+        }
+        row.Reset();
+        return true;
+    }
+
+    private const string BlockDamage = "the block that it is in does not match its checksums";
+}

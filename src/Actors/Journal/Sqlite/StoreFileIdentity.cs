@@ -1,0 +1,40 @@
+namespace Hhs.Actors.Journal;
+
+/// <summary>Detects that the files of an open SQLite store were deleted, moved or replaced.</summary>
+/// <remarks>
+/// On Unix, writing to a deleted file or to an unmounted disk gives no error.
+/// So each commit first checks that the paths still lead to the files that were opened.
+/// </remarks>
+internal sealed class StoreFileIdentity(string path)
+{
+    private FileNumber?[] _numbers = [];
+
+    /// <summary>Whether the database, its log, its shared memory and its lock are still the recorded files.</summary>
+    internal bool IsInPlace
+    {
+        get
+        {
+            for (int i = 0; i < _numbers.Length; i++)
+            {
+                if (FileNumber.Of(path + Suffixes[i]) != _numbers[i]) return false;
+            }
+            return true;
+        }
+    }
+
+    /// <summary>Whether the database file itself is still the recorded file.</summary>
+    internal bool IsSameDatabase => FileNumber.Of(path) == _numbers[0];
+
+    /// <summary>Records which files the paths lead to now.</summary>
+    internal void Record() => _numbers = Array.ConvertAll(Suffixes, suffix => FileNumber.Of(path + suffix));
+
+    /// <summary>Creates the error for a store whose files are missing. It is transient, because they may be put back.</summary>
+    internal JournalException MissingError(string reason)
+    {
+        string message = $"The journal {path}: {reason}. Nothing more is stored until it is back: "
+            + "put the folder back as it was, or restart the node to use what is there.";
+        return new(JournalFault.Unwritable, message) { MayPass = true };
+    }
+
+    private static readonly string[] Suffixes = ["", "-wal", "-shm", StoreLock.Suffix];
+}

@@ -1,0 +1,68 @@
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>A cache of the most recently used decompressed blocks, so that reading a log in order unpacks each block once. Thread-safe.</summary>
+internal sealed class UnpackedBlockCache
+{
+    // The most recently used block is first. The list is also the lock for both fields.
+    private readonly List<UnpackedBlock> _blocks = [];
+    private long _generation;
+
+    /// <summary>The number of times that the cache was cleared. Read it before reading a block for <see cref="Add"/>.</summary>
+    internal long Generation
+    {
+        get
+        {
+            lock (_blocks) return _generation;
+        }
+    }
+
+    /// <summary>Reads a payload from a cached block. Returns false if no such block is cached, or another entry has that arrival number.</summary>
+    internal bool TryRead(long objectNumber, long number, ContentHash entry, out ReadOnlyMemory<byte> payload)
+    {
+        long place = RecordCode.Place(objectNumber, number);
+        payload = default;
+        lock (_blocks)
+        {
+            int at = _blocks.FindIndex(u => u.Has(place));
+            if (at < 0) return false;
+            var found = _blocks[at];
+            if (at > 0)
+            {
+                _blocks.RemoveAt(at);
+                _blocks.Insert(0, found);
+            }
+            return found.TryRead(place, entry, out payload);
+        }
+    }
+
+    /// <summary>Adds a block. It is ignored if the cache was cleared since <paramref name="generation"/>, because it may no longer exist.</summary>
+    internal void Add(UnpackedBlock block, long generation)
+    {
+        lock (_blocks)
+        {
+            if (generation != _generation) return;
+            _blocks.Insert(0, block);
+            int bytes = _blocks.Sum(u => u.Bytes);
+            while (_blocks.Count > 1 && bytes > BytesMax)
+            {
+                bytes -= _blocks[^1].Bytes;
+                _blocks.RemoveAt(_blocks.Count - 1);
+            }
+        }
+    }
+
+    /// <summary>Empties the cache, after a repair, a drop or a reopening may have removed blocks.</summary>
+    internal void Clear()
+    {
+        lock (_blocks)
+        {
+            _generation++;
+            _blocks.Clear();
+        }
+    }
+
+    // This is enough for a map of 100,000 items, which are read in key order instead of log order.
+    private const int BytesMax = 32 << 20;
+}
