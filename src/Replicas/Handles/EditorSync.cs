@@ -15,7 +15,7 @@ internal sealed class EditorSync(ObjectHandle handle)
         if (length is { } expected && shown.Count > 0
             && await handle.AskAsync<int>(new EditMessages.GetLength(), shown, cancel).ConfigureAwait(false) != expected)
         {
-            if (typed.Count > 0) throw new HhsException(new(RejectCode.Declined, "the editor shows another text than its version has: open it again"));
+            if (typed.Count > 0) throw new HhsException(new(RejectCode.Declined, "the editor's text does not match its version: open it again"));
             var (all, now) = await SinceAsync(Position.Empty, wasFrontier: false, cancel).ConfigureAwait(false);
             return new(shown, now, [new(0, expected, string.Concat(all.Select(splice => splice.Inserted)))]);
         }

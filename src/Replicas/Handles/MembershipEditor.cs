@@ -22,7 +22,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         var listed = await handle.RootHandle.AskAsync<MemberList>(new MemberMessages.GetMembers { Only = person }, null, cancel).ConfigureAwait(false);
         var member = listed.Member(person);
         if (member is { IsShutOut: false } && member.Right >= (Right)right && member.Devices.Contains(device)) return new(entry, member);
-        throw NotSo($"the device {device} of {person} is not in");
+        throw NotSo($"the device {device} of {person} has no access");
     }
 
     /// <summary>Adds a person whose card the object already has. The key can be the person's or that of one of the person's devices.</summary>
@@ -33,7 +33,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         var entry = await handle.RootHandle.ApplyAsync(new MemberMessages.LetInKnown(key.ToString(), (Right)(right ?? 0)), cancel).ConfigureAwait(false);
         var member = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).Member(key.ToString());
         if (member is { IsShutOut: false } && member.Right >= (Right)(right ?? 0)) return new(entry, member);
-        throw NotSo($"{key} is not in");
+        throw NotSo($"{key} has no access");
     }
 
     /// <summary>Removes the person with this person or device key, and returns that person.</summary>
@@ -41,7 +41,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.SendAway(key.ToString()), cancel).ConfigureAwait(false);
         var people = await handle.AllPeopleAsync(cancel).ConfigureAwait(false);
-        if (people.Member(key.ToString()) is { } still) throw NotSo($"{key} still reads, as the member {still.Person}");
+        if (people.Member(key.ToString()) is { } still) throw NotSo($"{key} can still read as the member {still.Person}");
         return new(entry, people.Anybody(key.ToString()) ?? new(key.ToString(), Right.None, []));
     }
 

@@ -30,7 +30,7 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
             var lists = ListsIn(target, at);
             bool isSetOfObjects = ReplicatedSet.In(target) is { Create.ContentType: not null };
             if (isSetOfObjects || lists is null || (lists.Count > 0 && schema is not null))
-                return new Reject(RejectCode.Unsupported, $"{type.Title} in which there are other objects cannot be copied");
+                return new Reject(RejectCode.Unsupported, $"{type.Title} that contains nested objects cannot be copied");
             var value = ValueOf(target, at);
             // Fields that a schema requires must exist from the first entry on, so the contents go into the create payload.
             return schema is not null ? new ObjectCopy(empty.With("schema", schema).With("initial", value!), [])

@@ -595,7 +595,7 @@ public sealed partial class ObjectHandle
     {
         if (_isPrivate != false) return;
         if (!(await StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"object {Root} is not private, which you asked for: anybody with its id can read it"));
+            throw HhsException.Invalid($"object {Root} is not private, but was opened as private: anybody with its id can read it");
         _isPrivate = true;
     }
 

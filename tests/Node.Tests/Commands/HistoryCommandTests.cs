@@ -23,7 +23,7 @@ public sealed class HistoryCommandTests
         Assert.Equal("""[{"name":"Bob","keyId":null}]""", json[0].GetProperty("by").GetRawText());
         string shown = (await data.HhsAsync("history", "shopping", json[0].GetProperty("entry").GetString()![..8])).Output.ReplaceLineEndings("\n");
         Assert.Matches(@"\nat +removed +added\n +milk\n +tea\\u001b\[H\n$", shown);
-        await Fails(data, ExitCode.Refused, "is no entry of a change", "history", "shopping", "nothing~");
+        await Fails(data, ExitCode.Refused, "is not an entry of a change", "history", "shopping", "nothing~");
     }
 
     // The first command tells its time and the second does not, so that they are two changes.

@@ -12,7 +12,7 @@ internal static class ChangeFinder
     {
         if (entry.Length < EntryUnitsMin) throw Refusal($"is too short: give at least {EntryUnitsMin} characters of an entry");
         var found = await handle.AskOfHistoryAsync<ContentHash[]>(_ => new HistoryMessages.FindEntries(entry), null, cancel).ConfigureAwait(false);
-        if (found is not [var last]) throw Refusal(found is [] ? NotInHistory : "begins several entries: give more characters");
+        if (found is not [var last]) throw Refusal(found is [] ? NotInHistory : "matches several entries: give more characters");
         IObjectQuery UpToIt(long now) => new HistoryMessages.GetChanges(now) { UpTo = last };
         for (Position? at = null; ;)
         {
@@ -26,5 +26,5 @@ internal static class ChangeFinder
     }
 
     private const int EntryUnitsMin = 6;
-    private const string NotInHistory = "is no entry of a change in the object's history";
+    private const string NotInHistory = "is not an entry of a change in the object's history";
 }

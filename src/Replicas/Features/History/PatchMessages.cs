@@ -19,7 +19,7 @@ internal static class PatchMessages
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            ObjectTypes.Refuse("an undo is written alone, not as a part of something else", out why);
+            ObjectTypes.Refuse("an undo cannot be combined with other commands", out why);
     }
 
     /// <summary>Reverts entries, which may be given in any order. Entries that do not support undo are skipped.</summary>

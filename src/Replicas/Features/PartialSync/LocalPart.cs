@@ -90,7 +90,7 @@ internal sealed class LocalPart(
     /// </summary>
     public Reject? Found(Entry create)
     {
-        if (create.Hash != id || create.Payload is not Literal.Map payload) return new(RejectCode.HashMismatch, "that is another object");
+        if (create.Hash != id || create.Payload is not Literal.Map payload) return new(RejectCode.HashMismatch, "the create entry belongs to another object");
         string typeId = payload.Text("type") ?? "";
         if (terms.WhyNotOf(typeId) is { } unfit) return new(RejectCode.InvalidOperation, unfit);
         if (!types.TryGet(typeId, out var type)) return new(RejectCode.Unsupported, $"the type '{Reject.Excerpt(typeId)}' is not known here");

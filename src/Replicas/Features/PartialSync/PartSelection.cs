@@ -37,7 +37,7 @@ public sealed record PartSelection
         string rest = words.Length == 2 ? words[1] : "";
         var read = Read(said, words.Length == 0 ? "" : words[0].ToLowerInvariant(), rest);
         selection = read ?? All;
-        why = read is null ? $"'{Reject.Excerpt(said)}' is no part: expected {Examples}" : "";
+        why = read is null ? $"'{Reject.Excerpt(said)}' is not a valid selection: expected {Examples}" : "";
         return read is not null;
     }
 
@@ -69,11 +69,11 @@ public sealed record PartSelection
             default:
                 why = collection switch
                 {
-                    StateNames.Records => "of a log the last records can be taken: 'last 100', or 'all'",
+                    StateNames.Records => "for a log, select 'last 100' or 'all'",
                     StateNames.Fields =>
-                        "of a record or map 'fields a..f', 'field NAME', 'items a..f', 'item KEY', 'first 100', 'last 100', or 'all' can be taken",
-                    StateNames.Elements => "of a set 'element VALUE', 'hashes 00..7f', or 'all' can be taken",
-                    _ => $"of a {Reject.Excerpt(typeId)} 'all' can be taken",
+                        "for a record or map, select 'fields a..f', 'field NAME', 'items a..f', 'item KEY', 'first 100', 'last 100' or 'all'",
+                    StateNames.Elements => "for a set, select 'element VALUE', 'hashes 00..7f' or 'all'",
+                    _ => $"for a {Reject.Excerpt(typeId)}, you can only select 'all'",
                 };
                 return false;
         }

@@ -25,7 +25,7 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
         if (handle.TypeId == SpaceType.Id)
         {
             throw new InvalidOperationException(
-                "the capabilities of a space govern the space alone: say what it requires when it is made, or its member is added");
+                "the capabilities of a space apply only to that space: set the requirements when you create the space or add a member");
         }
         var required = operations.ToDictionary(o => o.Operation, o => Given.NotNull(o.Capability), StringComparer.Ordinal);
         return new(Id.ToString(), required, [], RefAdvanceCreators: true);

@@ -27,7 +27,7 @@ namespace Hhs.Actors.Spaces;
     /// <summary>Always throws, because a snapshot cannot be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override SpaceSnapshot Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        throw new NotSupportedException("what a space holds is read from the space, not from JSON");
+        throw new NotSupportedException("a snapshot cannot be read from JSON: read it from the space");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, SpaceSnapshot value, JsonSerializerOptions options)

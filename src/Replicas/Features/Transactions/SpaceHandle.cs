@@ -75,7 +75,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         if (requires is not null && TypeRegistry.BuiltIn.TryGet(typeId == SetType.Id ? NativeSetType.Id : typeId, out var type) && type is NativeType ours)
             requires = AuthorityRules.CheckNames("requires", requires.Keys.Except([AuthorityRules.All]), ours.Operations) is { } why
                 ? throw new HhsException(why) : AuthorityRules.SpelledOut(requires, ours.Operations);
-        else if (requires?.ContainsKey(AuthorityRules.All) == true) throw new ArgumentException("list the operations of a custom type", nameof(requires));
+        else if (requires?.ContainsKey(AuthorityRules.All) == true) throw new ArgumentException("a custom type needs each operation listed", nameof(requires));
         return SpaceMember.Of(await WriteAsync(SpacePayloads.Member(NameOf(name), create, requires), cancel).ConfigureAwait(false), name, typeId);
     }
 

@@ -142,7 +142,7 @@ public static class SpaceMessages
                 case SettledReason.Inapplicable(var index, var rejected) reason:
                     return new SpaceRefusal(reason, null, $"operation {index} is not possible: {rejected.Detail}");
                 case SettledReason.MemberVoid(var member) reason:
-                    return new SpaceRefusal(reason, null, $"member '{NameOf(member.ToString())}' is void: it was added by somebody who lost the right to");
+                    return new SpaceRefusal(reason, null, $"member '{NameOf(member.ToString())}' is void: its author lost the permission to add it");
                 case SettledReason.Revived reason:
                     return new SpaceRefusal(reason, null, "the transaction is live: there is nothing to resolve");
                 case SettledReason.Dismissed(var by) reason:

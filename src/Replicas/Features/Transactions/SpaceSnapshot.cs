@@ -103,7 +103,7 @@ public sealed class SpaceSnapshot
     {
         if (_values.GetValueOrDefault(member.Id) is T own) return own;
         if (PlainOf(member) is T plain) return plain;
-        string why = _values.ContainsKey(member.Id) ? $"member '{member.Name}' holds no such thing" : $"member '{member.Name}' is not in what was read";
+        string why = _values.ContainsKey(member.Id) ? $"member '{member.Name}' has no value of that type" : $"member '{member.Name}' is not in the snapshot";
         throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 

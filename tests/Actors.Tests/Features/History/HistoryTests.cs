@@ -90,7 +90,7 @@ public sealed class HistoryTests : IAsyncLifetime
         await TypeAsync(text, minute: 2, "Bob", 2, "c");
         await TypeAsync(text, minute: 30, "Bob", 3, "d");
         Assert.Equal("0-1 Ann 2", Told(await text.Object.FindChangeAsync(listed.Short)));
-        foreach (var (entry, says) in new[] { (listed.Short[..5], "too short"), ("~~~~~~", "is no entry"), (text.Id.ToString(), "is no entry") })
+        foreach (var (entry, says) in new[] { (listed.Short[..5], "too short"), ("~~~~~~", "is not an entry"), (text.Id.ToString(), "is not an entry") })
             Assert.Contains(says, (await Assert.ThrowsAsync<HhsException>(() => text.Object.FindChangeAsync(entry))).Message, StringComparison.Ordinal);
     }
 

@@ -203,8 +203,8 @@ public sealed class PartCommandTests
     }
 
     [Theory]
-    [InlineData("'last' is no part", "--part", "last")]
-    [InlineData("'last -5' is no part", "--part", "last 100", "--part", "last -5")]
+    [InlineData("'last' is not a valid selection", "--part", "last")]
+    [InlineData("'last -5' is not a valid selection", "--part", "last 100", "--part", "last -5")]
     [InlineData("--trust is for --part", "--trust", Somebody)]
     [InlineData("'me' is not a key id", "--part", "all", "--trust", "me")]
     [InlineData("'nonsense' is not a key id", "--part", "all", "--trust", "nonsense")]

@@ -55,7 +55,7 @@ public sealed class CountersMember
     {
         int most = SpaceFormats.NameUnitsMax - Name.Length - 1;
         if (key.Length > 0 && key.Length <= most && Surrogates.FirstLone(key) < 0) return Name + Separator + key;
-        string why = $"'{Surrogates.Replace(Reject.Excerpt(key))}' cannot be a key of {Name}: 1 to {most} whole characters";
+        string why = $"'{Surrogates.Replace(Reject.Excerpt(key))}' cannot be a key of {Name}: a key has 1 to {most} characters of valid UTF-16";
         throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 

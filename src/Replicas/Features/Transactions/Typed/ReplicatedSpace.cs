@@ -116,7 +116,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     public async Task JoinAsync(string invitation, CancellationToken cancel = default)
     {
         if (ObjectInvitations.Read(invitation).TypeName == SealedType.Id)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a private object, and '{name}' is a space, which is open"));
+            throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a private object, but the space '{name}' cannot be private"));
         await (await NamedAsync(cancel).ConfigureAwait(false)).JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
     }
 
