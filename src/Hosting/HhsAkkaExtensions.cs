@@ -2,11 +2,11 @@ using Hhs.Hosting;
 
 namespace Akka.Hosting;
 
-/// <summary>Gives a node to an actor system of the host's own.</summary>
+/// <summary>Extension methods that run the node in the host's own Akka.NET actor system.</summary>
 public static class HhsAkkaExtensions
 {
-    /// <summary>Runs the node of <c>services.AddHhs(...)</c> in this actor system, as its actor <c>/user/hhs</c>, and not in one of its own.</summary>
-    /// <remarks>What is injected stays the same. The node logs as the system does, and ends with it.</remarks>
+    /// <summary>Runs the node of <c>services.AddHhs(...)</c> in this actor system, as the actor <c>/user/hhs</c>, instead of in a separate system.</summary>
+    /// <remarks>The injected services stay the same. The node uses this system's logging, and stops with this system.</remarks>
     public static AkkaConfigurationBuilder WithHhs(this AkkaConfigurationBuilder akka) => akka
         .AddSetup(new NodeIsHere())
         .AddHocon(EndedByHost, HoconAddMode.Append)
@@ -17,6 +17,6 @@ public static class HhsAkkaExtensions
             await node.NodeAsync(CancellationToken.None).ConfigureAwait(false);
         });
 
-    // The system would end at the signal, under requests that are still answered. The host ends it in turn.
+    // Akka would otherwise stop the system at the shutdown signal, while requests are still running. The host stops the system later.
     private const string EndedByHost = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 }

@@ -8,24 +8,24 @@ namespace Hhs.Hosting;
 // Families of collections, which logged-in users open as FAMILY/KEY. Source: docs/login.md.
 public sealed partial class HhsBuilder
 {
-    /// <summary>Adds a family of maps, to be injected as <see cref="IReplicatedMaps{T}"/>. In its JSON, <c>Title</c> is <c>title</c>.</summary>
-    /// <param name="family">The first part of their names: <c>boards</c> for <c>boards/a</c>.</param>
-    /// <param name="type">What a source generator has made for the type; null to look at it by reflection.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or it overlaps with another collection's.</exception>
+    /// <summary>Registers a family of maps, injected as <see cref="IReplicatedMaps{T}"/>. Properties are stored in camelCase by default.</summary>
+    /// <param name="family">The prefix of the collections' names, such as <c>boards</c> for <c>boards/a</c>.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">The prefix is not a valid name, or it overlaps with the name of another collection.</exception>
     public HhsBuilder AddMaps<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedMaps<T>>(
         family, "map", (host, objects) => new Maps<T>(family, host, name => new ReplicatedMap<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
-    /// <summary>Adds a family of lists, to be injected as <see cref="IReplicatedLists{T}"/>.</summary>
+    /// <summary>Registers a family of lists, injected as <see cref="IReplicatedLists{T}"/>.</summary>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLists<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLists<T>>(
         family, "list", (host, objects) => new Lists<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
-    /// <summary>Adds a family of logs, to be injected as <see cref="IReplicatedLogs{T}"/>.</summary>
+    /// <summary>Registers a family of logs, injected as <see cref="IReplicatedLogs{T}"/>.</summary>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLogs<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLogs<T>>(
         family, "log", (host, objects) => new Logs<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
-    /// <summary>Adds a family of texts, to be injected as <see cref="IReplicatedTexts"/>. Pages open them as <c>FAMILY/KEY</c>.</summary>
+    /// <summary>Registers a family of shared texts, injected as <see cref="IReplicatedTexts"/>. Web pages open each text as <c>FAMILY/KEY</c>.</summary>
     public HhsBuilder AddTexts(string family) => AddFamily<IReplicatedTexts>(family, "text", (host, objects) => new Texts(family, host, objects));
 
     private HhsBuilder AddFamily<TFamily>(string family, string kind, Func<HostedNode, INamedObjects, TFamily> make) where TFamily : class

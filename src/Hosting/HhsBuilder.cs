@@ -6,10 +6,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;
 
-/// <summary>Adds collections that are injected where they are used. All are opened with the host, and sync from then on.</summary>
+/// <summary>Registers replicated collections for dependency injection. They are opened when the host starts, and sync from then on.</summary>
 /// <remarks>
-/// Two of one type are told apart by their names: <c>[FromKeyedServices("archive")] IReplicatedMap&lt;Todo&gt; archive</c>. A name stands for one collection of
-/// one type: another one under it would mix its items with those that are there.
+/// To choose between two collections of the same type, inject by name: <c>[FromKeyedServices("archive")] IReplicatedMap&lt;Todo&gt; archive</c>.
+/// A name can have only one collection type, because the items of two types would be mixed in one object.
 /// </remarks>
 public sealed partial class HhsBuilder
 {
@@ -18,74 +18,81 @@ public sealed partial class HhsBuilder
     /// <summary>The host's services.</summary>
     public IServiceCollection Services { get; }
 
-    /// <summary>Adds a map of items by keys, to be injected as <see cref="IReplicatedMap{T}"/>.</summary>
-    /// <param name="name">What the map is called at this node, also by <c>hhs</c>. A name that is new there makes a new map.</param>
-    /// <param name="type">What a source generator has made for the type (<c>AppJson.Default.Todo</c>); null to look at it by reflection.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
+    /// <summary>Registers a map, injected as <see cref="IReplicatedMap{T}"/>.</summary>
+    /// <param name="name">The map's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new map.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type, such as <c>AppJson.Default.Todo</c>, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddMap<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type)), (map, cancel) => map.RecordAsync(cancel)).Serve(name, "map");
 
-    /// <summary>Adds a list of items in an order that people choose, to be injected as <see cref="IReplicatedList{T}"/>.</summary>
-    /// <param name="name">What the list is called at this node, as for a map.</param>
-    /// <param name="type">As for a map.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
+    /// <summary>Registers a list whose order users choose, injected as <see cref="IReplicatedList{T}"/>.</summary>
+    /// <param name="name">The list's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new list.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddList<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         Add<IReplicatedList<T>>(name, objects => new ReplicatedList<T>(name, objects, new(type)), (list, cancel) => list.Items.RecordAsync(cancel))
             .Serve(name, "list");
 
-    /// <summary>Adds a log to which everybody appends items, to be injected as <see cref="IReplicatedLog{T}"/>.</summary>
-    /// <param name="name">What the log is called at this node, as for a map.</param>
-    /// <param name="type">As for a map.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
+    /// <summary>Registers an append-only log, injected as <see cref="IReplicatedLog{T}"/>.</summary>
+    /// <param name="name">The log's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new log.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddLog<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type)), (log, cancel) => log.LogAsync(cancel)).Serve(name, "log");
 
-    /// <summary>Adds a map that only its members read, to be injected as <see cref="IReplicatedMap{T}"/>.</summary>
+    /// <summary>Registers an end-to-end encrypted map that only its members can read, injected as <see cref="IReplicatedMap{T}"/>.</summary>
     /// <remarks>
-    /// Another device joins it by an invitation, and reads it when it is let in. A host whose store has an open object under the name does not start.
+    /// Another device joins the map by an invitation, and can read it once that device is a member.
+    /// The host does not start if its store has an unencrypted object with this name.
     /// </remarks>
-    /// <param name="name">What the map is called at this node, also by <c>hhs</c>. A name that is new there makes a new map.</param>
-    /// <param name="type">As for <see cref="AddMap"/>.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
+    /// <param name="name">The map's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new map.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddPrivateMap<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type), isPrivate: true),
             (map, cancel) => map.RecordAsync(cancel), isPrivate: true);
 
-    /// <summary>Adds a list that only its members read, to be injected as <see cref="IReplicatedList{T}"/>.</summary>
+    /// <summary>Registers an end-to-end encrypted list that only its members can read, injected as <see cref="IReplicatedList{T}"/>.</summary>
     /// <remarks>
-    /// Another device joins it by an invitation, and reads it when it is let in. A host whose store has an open object under the name does not start.
+    /// Another device joins the list by an invitation, and can read it once that device is a member.
+    /// The host does not start if its store has an unencrypted object with this name.
     /// </remarks>
-    /// <param name="name">What the list is called at this node, also by <c>hhs</c>. A name that is new there makes a new list.</param>
-    /// <param name="type">As for <see cref="AddMap"/>.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
+    /// <param name="name">The list's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new list.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddPrivateList<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         Add<IReplicatedList<T>>(name, objects => new ReplicatedList<T>(name, objects, new(type), isPrivate: true),
             (list, cancel) => list.Items.RecordAsync(cancel), isPrivate: true);
 
-    /// <summary>Adds a log that only its members read, to be injected as <see cref="IReplicatedLog{T}"/>.</summary>
+    /// <summary>Registers an end-to-end encrypted log that only its members can read, injected as <see cref="IReplicatedLog{T}"/>.</summary>
     /// <remarks>
-    /// Another device joins it by an invitation, and reads it when it is let in. A host whose store has an open object under the name does not start.
+    /// Another device joins the log by an invitation, and can read it once that device is a member.
+    /// The host does not start if its store has an unencrypted object with this name.
     /// </remarks>
-    /// <param name="name">What the log is called at this node, also by <c>hhs</c>. A name that is new there makes a new log.</param>
-    /// <param name="type">As for <see cref="AddMap"/>.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
+    /// <param name="name">The log's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new log.</param>
+    /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">The name is not valid, or another collection has it.</exception>
     public HhsBuilder AddPrivateLog<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
         Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type), isPrivate: true),
             (log, cancel) => log.LogAsync(cancel), isPrivate: true);
 
-    /// <summary>Adds a space, whose members change together by transactions, to be injected as <see cref="IReplicatedSpace{T}"/>.</summary>
-    /// <remarks>A space cannot be private. A host does not start if its space has a member of another type under one of the names.</remarks>
-    /// <typeparam name="T">A class whose constructor takes the members, see <see cref="IReplicatedSpace{T}"/>.</typeparam>
-    /// <param name="name">What the space is called at this node, also by <c>hhs</c>. A name that is new there makes a new space.</param>
-    /// <param name="types">What a source generator has made for the items (<c>AppJson.Default</c>); null to look at them by reflection.</param>
-    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's; or the class declares something other than members.</exception>
-    /// <exception cref="HhsException">A map's items have a <c>[Counter]</c>.</exception>
+    /// <summary>Registers a space, which is a group of objects that transactions change together, injected as <see cref="IReplicatedSpace{T}"/>.</summary>
+    /// <remarks>
+    /// A space cannot be private. The host does not start if the stored space has an object of another type under one of the declared names.
+    /// </remarks>
+    /// <typeparam name="T">A class whose constructor takes the objects of the space. See <see cref="IReplicatedSpace{T}"/>.</typeparam>
+    /// <param name="name">The space's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new space.</param>
+    /// <param name="types">The source-generated JSON metadata of the item types, such as <c>AppJson.Default</c>, or null to use reflection.</param>
+    /// <exception cref="ArgumentException">
+    /// The name is not valid, or another collection has it, or the class declares something that is not an object of a space.
+    /// </exception>
+    /// <exception cref="HhsException">The items of a map have a <c>[Counter]</c> property.</exception>
     public HhsBuilder AddSpace<T>(string name, JsonSerializerContext? types = null) where T : class
     {
         var shape = new SpaceShape<T>(types);
         return Register<IReplicatedSpace<T>>(name, Make, OpenAsync, isPrivate: false);
 
-        // A test can have put a space of its own in that place.
+        // A test may have replaced the space with its own implementation.
         static Task OpenAsync(IReplicatedSpace<T> space, CancellationToken cancel) => (space as ReplicatedSpace<T>)?.OpenAsync(cancel) ?? Task.CompletedTask;
 
         ReplicatedSpace<T> Make(IServiceProvider services)
@@ -135,5 +142,5 @@ public sealed partial class HhsBuilder
     private static readonly Type[] Collections = [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>), typeof(IReplicatedSpace<>)];
 }
 
-/// <summary>Readers of a collection: members, or whoever knows its id.</summary>
+/// <summary>Records whether a registered collection is private, so that one name cannot be registered as both private and not private.</summary>
 internal sealed record CollectionReaders(string Name, bool IsPrivate);

@@ -6,17 +6,18 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Microsoft.AspNetCore.Builder;
 
-/// <summary>Lets an app's logged-in users sync with its node. Source: docs/login.md.</summary>
+/// <summary>Extension methods that let an app's logged-in users sync with its node. Source: docs/login.md.</summary>
 public static class HhsEndpointExtensions
 {
-    /// <summary>Adds the endpoint that pages and apps sync with, behind the app's own authentication. Below it, anybody gets <c>hhs.js</c>.</summary>
+    /// <summary>Maps the endpoint that web pages and apps sync with. It uses the app's own authentication.</summary>
+    /// <remarks>The script <c>hhs.js</c> and its runtime are served below the same path, without a login.</remarks>
     /// <param name="endpoints">The app.</param>
     /// <param name="pattern">The path, such as <c>/sync</c>.</param>
     /// <param name="access">
-    /// Returns a user's <see cref="Access"/> to a collection, or a task of it. It can take the <see cref="ClaimsPrincipal"/>, the collection's name,
-    /// a <see cref="CancellationToken"/> and services. It also runs outside of requests.
+    /// Returns a user's <see cref="Access"/> to a collection, directly or as a task. Its parameters can be the <see cref="ClaimsPrincipal"/>,
+    /// the collection's name, a <see cref="CancellationToken"/> and services. It is also called outside of HTTP requests.
     /// </param>
-    /// <exception cref="InvalidOperationException">The app has not called <c>AddHhs</c>, or has called this before.</exception>
+    /// <exception cref="InvalidOperationException">The app has not called <c>AddHhs</c>, or has already called this method.</exception>
     public static IEndpointConventionBuilder MapHhs(this IEndpointRouteBuilder endpoints, string pattern, Delegate access)
     {
         var services = endpoints.ServiceProvider;

@@ -14,14 +14,14 @@ using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds a node to a host.</summary>
+/// <summary>Extension methods that add a node and its health check to a .NET host.</summary>
 public static class HhsServiceCollectionExtensions
 {
-    /// <summary>Adds a node that starts and ends with the host, and can be injected as <see cref="HhsNode"/>.</summary>
+    /// <summary>Adds a node that starts and stops with the host, and can be injected as <see cref="HhsNode"/>.</summary>
     /// <param name="services">The host's services.</param>
-    /// <param name="configuration">The section with the keys of reference.conf, or the whole configuration, of which the section <c>Hhs</c> is taken.</param>
+    /// <param name="configuration">A section with the keys of reference.conf, or the whole configuration, whose section <c>Hhs</c> is then used.</param>
     /// <remarks>
-    /// A host with a key that is not known, or with a value that makes no sense, does not start: an <see cref="OptionsValidationException"/> names the key.
+    /// If a key is unknown or a value is invalid, the host does not start, and an <see cref="OptionsValidationException"/> names the key.
     /// </remarks>
     public static HhsBuilder AddHhs(this IServiceCollection services, IConfiguration configuration)
     {
@@ -42,14 +42,14 @@ public static class HhsServiceCollectionExtensions
         });
     }
 
-    /// <summary>Adds a node that starts and ends with the host, and can be injected as <see cref="HhsNode"/>.</summary>
+    /// <summary>Adds a node that starts and stops with the host, and can be injected as <see cref="HhsNode"/>.</summary>
     /// <param name="services">The host's services.</param>
-    /// <param name="configure">Sets how it runs.</param>
+    /// <param name="configure">Sets the node's options.</param>
     public static HhsBuilder AddHhs(this IServiceCollection services, Action<HhsOptions> configure)
     {
         services.AddOptions<HhsOptions>().Configure(configure).ValidateOnStart();
         services.AddLogging();
-        // That a peer has come or gone is told to whoever asks for it; a rule of the host's own for this name comes later, and counts.
+        // By default only warnings are logged, and not every peer that connects. The host's own rule for this category comes later, and wins.
         services.Configure<LoggerFilterOptions>(filter => filter.Rules.Insert(0, new(null, "Hhs.Actors", LogLevel.Warning, null)));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, RefusalHandler>());
         services.TryAddSingleton<HostedNode>();
@@ -60,18 +60,19 @@ public static class HhsServiceCollectionExtensions
             provider.GetRequiredService<IOptions<HhsLoginOptions>>().Value, provider.GetService<TimeProvider>() ?? TimeProvider.System));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, TokenFilter>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<CookieAuthenticationOptions>, CookieStamps>());
-        // A constructor cannot wait otherwise. The container disposes of what it gives out, and the node is to end last.
+        // The factory blocks, because constructor injection cannot await.
+        // It returns a borrowed node, because the container disposes of its services, and the real node must stop last.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);
         return new(services);
     }
 
-    /// <summary>Adds a check that the node is ready: it has started, its store takes writes, and it is up in its cluster, if it is one of several.</summary>
+    /// <summary>Adds a readiness check: the node has started, its store accepts writes, and it is up in its cluster, if it has one.</summary>
     /// <param name="checks">The host's health checks.</param>
-    /// <param name="name">What the check is called.</param>
-    /// <param name="failureStatus">What is told when the node is not ready; null for <see cref="HealthStatus.Unhealthy"/>.</param>
-    /// <param name="tags">Tells checks apart, such as those for <c>/ready</c>.</param>
-    /// <param name="timeout">How long the node may take to answer.</param>
+    /// <param name="name">The name of the check.</param>
+    /// <param name="failureStatus">The status to report when the node is not ready, or null for <see cref="HealthStatus.Unhealthy"/>.</param>
+    /// <param name="tags">Tags for filtering checks, for example for a <c>/ready</c> endpoint.</param>
+    /// <param name="timeout">How long the node may take to respond.</param>
     public static IHealthChecksBuilder AddHhs(
         this IHealthChecksBuilder checks,
         string name = "hhs",

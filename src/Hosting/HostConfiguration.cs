@@ -5,11 +5,11 @@ using Microsoft.Extensions.Configuration;
 
 namespace Hhs.Hosting;
 
-/// <summary>Settings of a node in a section of the host's configuration, which has the keys of reference.conf.</summary>
-/// <remarks>A key may also be spelled <c>DataDirectory</c> or <c>data_directory</c>: many shells set no variable with a hyphen.</remarks>
+/// <summary>Reads a node's settings from a section of the host's configuration. The section has the keys of reference.conf.</summary>
+/// <remarks>A key may also be spelled <c>DataDirectory</c> or <c>data_directory</c>, because many shells allow no hyphen in a variable name.</remarks>
 internal static class HostConfiguration
 {
-    /// <exception cref="ConfigurationException">A key is not known, or a value makes no sense; the message names the key.</exception>
+    /// <exception cref="ConfigurationException">A key is unknown, or a value is invalid. The message names the key.</exception>
     public static HhsSettings Read(IConfiguration section)
     {
         var all = ObjectOf(section, HhsSettings.Reference.Root.GetObject().GetKey("hhs"), "hhs");
@@ -28,7 +28,7 @@ internal static class HostConfiguration
         return result;
     }
 
-    // The host's configuration has text alone: what a text is meant as, the reference says.
+    // The host's configuration has only strings, so reference.conf decides whether a key is a section, an array or a single value.
     private static IHoconElement? ElementOf(IConfigurationSection section, HoconValue? reference, string path)
     {
         if (reference is null || reference.IsObject())
@@ -36,10 +36,11 @@ internal static class HostConfiguration
         if (!reference.IsString()) return ArrayOf(section);
         if (section.GetChildren().Any()) throw new ConfigurationException($"{path} is one value, and neither a section nor an array");
         if (section.Value is not { } value) return null;
-        return new HoconLiteral { Value = value is "True" or "False" ? value.ToLowerInvariant() : value };   // JSON's true and false
+        // The JSON configuration provider capitalizes true and false.
+        return new HoconLiteral { Value = value is "True" or "False" ? value.ToLowerInvariant() : value };
     }
 
-    // One value needs no number behind its key. An empty array is an empty text.
+    // A single value needs no index after its key. An empty array arrives as an empty string.
     private static HoconArray ArrayOf(IConfigurationSection section)
     {
         var array = new HoconArray();

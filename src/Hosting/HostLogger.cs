@@ -8,7 +8,7 @@ using LogLevel = Akka.Event.LogLevel;
 
 namespace Hhs.Hosting;
 
-/// <summary>Passes the actors' log on to the host's, each line under the class that says it.</summary>
+/// <summary>Forwards Akka's log events to the host's logging. The category of each event is the class that logged it.</summary>
 internal sealed class HostLogger : HandlerActor
 {
     public HostLogger()
@@ -18,13 +18,15 @@ internal sealed class HostLogger : HandlerActor
         Receive<LogEvent>(e => loggers.CreateLogger(e.LogClass).Log(LevelOf(e), default, StderrLogger.Visible($"{e.Message}"), e.Cause, (text, _) => text));
     }
 
-    /// <summary>Setup of the actor system that names the host's loggers.</summary>
+    /// <summary>The actor system setup that carries the host's logger factory.</summary>
     public sealed class Setup(ILoggerFactory loggers) : Akka.Actor.Setup.Setup
     {
         public ILoggerFactory Loggers => loggers;
     }
 
-    /// <summary>The configuration of an actor system that logs so, and whose end is the host's matter. What is told is filtered by the host's log.</summary>
+    /// <summary>
+    /// The Akka configuration that installs this logger and leaves shutdown to the host. It enables all levels, because the host filters them.
+    /// </summary>
     public static readonly Config Config = ConfigurationFactory.ParseString(
         $"""
         akka.loggers = ["{typeof(HostLogger).AssemblyQualifiedName}"]
@@ -34,7 +36,7 @@ internal sealed class HostLogger : HandlerActor
 
     private static Microsoft.Extensions.Logging.LogLevel LevelOf(LogEvent e) => e.LogLevel() switch
     {
-        // Akka says there how it starts and ends.
+        // Akka's own info messages are about its startup and shutdown, so they are lowered to debug.
         LogLevel.InfoLevel when e.LogClass.FullName!.StartsWith("Akka.", StringComparison.Ordinal) => Microsoft.Extensions.Logging.LogLevel.Debug,
         LogLevel.DebugLevel => Microsoft.Extensions.Logging.LogLevel.Debug,
         LogLevel.InfoLevel => Microsoft.Extensions.Logging.LogLevel.Information,

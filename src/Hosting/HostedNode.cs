@@ -13,7 +13,7 @@ using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
-/// <summary>The host's node. It starts before the host's other services, or with the first that needs it, and ends after them.</summary>
+/// <summary>Owns the host's node. The node starts before the host's other services, or when a service first needs it, and stops after them.</summary>
 internal sealed partial class HostedNode(IServiceProvider services, IOptions<HhsOptions> options, ILoggerFactory loggers)
     : INamedObjects, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
@@ -23,19 +23,20 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     private Task<HhsNode>? _node;
     private bool _ended;
 
-    /// <summary>The node, as soon as it runs.</summary>
+    /// <summary>Starts the node if necessary, and returns it once it runs.</summary>
     /// <exception cref="ObjectDisposedException">The host has stopped.</exception>
     public Task<HhsNode> NodeAsync(CancellationToken cancel)
     {
         lock (_lock)
         {
             if (_ended) throw new ObjectDisposedException(nameof(HhsNode), "the node has ended with its host");
-            _node ??= Task.Run(StartNodeAsync, CancellationToken.None);   // whoever waits may give up; others need it
+            // A caller's token must not cancel the start, because other callers need the node too.
+            _node ??= Task.Run(StartNodeAsync, CancellationToken.None);
         }
         return _node.WaitAsync(cancel);
     }
 
-    // Collections are injected before the node runs.
+    // These methods wait for the node, because collections are injected before the node runs.
     public async Task<NamedTarget> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         await (await NodeAsync(cancel).ConfigureAwait(false)).Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
 
@@ -45,14 +46,15 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     public async Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) =>
         await (await NodeAsync(cancel).ConfigureAwait(false)).Device.JoinWithItemsAsync(invitation, name, cancel).ConfigureAwait(false);
 
-    /// <summary>Why the node had better be given no work for the moment; null if it is ready.</summary>
+    /// <summary>Returns the reason why the node is not ready for work, or null if it is ready.</summary>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancel) => _node is not { IsCompletedSuccessfully: true } running
         ? "the node has not started" : await (await running.ConfigureAwait(false)).WhyNotReadyAsync(cancel).ConfigureAwait(false);
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         await NodeAsync(cancellationToken).ConfigureAwait(false);
-        if (options.Value.Settings.Singletons.IsShared) return;   // the cluster may have yet to let this node in, and syncs whatever it has
+        // A cluster node opens no collections at startup. It may not have joined yet, and the cluster syncs all its objects anyway.
+        if (options.Value.Settings.Singletons.IsShared) return;
         foreach (var collection in services.GetServices<OpenedCollection>()) await collection.OpenAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -60,7 +62,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // Requests and services that listen for changes would hold up the end of others.
+    // Ends the change streams early, because requests and services that listen to them would delay the shutdown.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         if (_node is { IsCompletedSuccessfully: true } running) (await running.ConfigureAwait(false)).EndChanges();
@@ -68,10 +70,10 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // Also where others have used up the host's time.
+    // Ignores the token, so that the node stops cleanly even if other services have used up the shutdown timeout.
     public Task StoppedAsync(CancellationToken cancellationToken) => EndAsync();
 
-    /// <summary>Ends a node whose host did not come as far as to stop.</summary>
+    /// <summary>Stops the node if the host is disposed of without having been stopped.</summary>
     public async ValueTask DisposeAsync() => await EndAsync().ConfigureAwait(false);
 
     public void Dispose() => EndAsync().GetAwaiter().GetResult();
@@ -88,7 +90,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         return node;
     }
 
-    // The host's actor system, if WithHhs was called for it. Akka.Hosting calls that no sooner than it makes the system.
+    // Returns the host's actor system if WithHhs was called, and otherwise null. Akka.Hosting calls WithHhs only when it creates the system.
     private ActorSystem? HostsSystem()
     {
         if (services.GetService<AkkaConfigurationBuilder>() is null) return null;
@@ -100,8 +102,9 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     {
         lock (_lock) _ended = true;
         if (_node is null) return;
-        await _ending.CancelAsync().ConfigureAwait(false);   // one that is still starting may be waiting for its store
-        await ((Task)_node).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // whoever asked for the node was told why it did not start
+        await _ending.CancelAsync().ConfigureAwait(false);   // A node that is still starting may be waiting for its store.
+        // A startup failure was already thrown to the callers of NodeAsync.
+        await ((Task)_node).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_node.IsCompletedSuccessfully) await (await _node.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
     }
 
@@ -115,5 +118,5 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     private partial void LogFolder(string folder);
 }
 
-/// <summary>Marks the actor system that the node is to run in.</summary>
+/// <summary>Marks the actor system in which the node must run.</summary>
 internal sealed class NodeIsHere : Setup;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Hhs.Hosting;
 
-/// <summary>Health check of the host's node: whether it is ready, as <c>hhs serve</c> tells it at <c>/health/ready</c>.</summary>
+/// <summary>The health check of the host's node. It reports readiness as <c>hhs serve</c> does at <c>/health/ready</c>.</summary>
 internal sealed class NodeHealthCheck(HostedNode host) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Hosting;
 
-/// <summary>Answers a request that the node refused with the reason, in web apps that have <c>app.UseExceptionHandler()</c>.</summary>
+/// <summary>Turns an <see cref="HhsException"/> into a 400 or 503 response with the reason, in web apps that call <c>app.UseExceptionHandler()</c>.</summary>
 internal sealed class RefusalHandler : IExceptionHandler
 {
     public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ internal sealed class AccessCallback
             throw new ArgumentException($"the callback returns {result.Name}: it has to return Access or Task<Access>", nameof(callback));
     }
 
-    /// <summary>Throws what the callback throws, or a <see cref="TimeoutException"/>.</summary>
+    /// <summary>Calls the callback for a user and a collection. Throws the callback's exception, or a <see cref="TimeoutException"/>.</summary>
     public async Task<Access> AskAsync(ClaimsPrincipal user, string name)
     {
         using var patience = new CancellationTokenSource(_options.CallbackTimeout);
@@ -32,7 +32,7 @@ internal sealed class AccessCallback
     private async Task<Access> CallAsync(ClaimsPrincipal user, string name, CancellationToken cancel)
     {
         await using var scope = _services.CreateAsyncScope();
-        var invoke = _callback.GetType().GetMethod(nameof(Action.Invoke))!;   // DynamicInvoke would wrap the app's exception
+        var invoke = _callback.GetType().GetMethod(nameof(Action.Invoke))!;   // DynamicInvoke would wrap the app's exception.
         object? result = invoke.Invoke(_callback, BindingFlags.DoNotWrapExceptions, null, [.. _callback.Method.GetParameters().Select(Bind)], null);
         if (result is ValueTask<Access> later) return await later.ConfigureAwait(false);
         return result as Access? ?? await ((Task<Access>)result!).ConfigureAwait(false);

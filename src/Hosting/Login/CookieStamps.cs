@@ -14,7 +14,7 @@ namespace Hhs.Hosting;
 /// </remarks>
 internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOptions>
 {
-    /// <summary>The time of the sign-in; null if the ticket is not from a cookie.</summary>
+    /// <summary>Returns the time of the sign-in, or null if the ticket is not from a cookie.</summary>
     public static DateTimeOffset? TimeOf(AuthenticationTicket ticket) =>
         DateTimeOffset.TryParseExact(ticket.Properties.GetString(Key), "r", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
 

@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Hosting;
 
-/// <summary>Audience of attachments for one logged-in device: the readers of the object that has named a file first.</summary>
+/// <summary>Decides which attachments one logged-in device may download. A file belongs to the readers of the first object that referred to it.</summary>
 /// <remarks>
 /// Any writer can copy a reference into another object. That object's readers get the file only if the writer could read it when the copy arrived.
 /// The logs are read only when a device asks, so <see cref="RightsHistory"/> supplies the rights of that earlier time.
@@ -17,11 +17,14 @@ internal sealed class CopiedFiles(HhsNode node)
     private readonly LoginRecords _records = new(node.Journal);
     private readonly RightsHistory _history = new(node.Journal);
     private readonly KeptRecords _kept = new(node.Journal);
-    private readonly ConcurrentDictionary<ContentHash, long> _checked = new();   // by file: the size of its undecided objects then
+    // For each file, the total size of its undecided objects at the last check. The check is repeated only if that size changes.
+    private readonly ConcurrentDictionary<ContentHash, long> _checked = new();
     private readonly ConcurrentQueue<ContentHash> _pending = new();
     private int _isScheduled;
 
-    /// <summary>Whether the device gets a file now. An open question is started as a job, and the device asks again.</summary>
+    /// <summary>
+    /// Returns true if the device may download a file now. An undecided case returns false and starts a background check, and the device retries.
+    /// </summary>
     public bool MayHave(ContentHash file, bool isVisited, IReadOnlySet<string> open, Action<Func<Task>> start)
     {
         if (_kept.Find(file) is not { By.Count: > 0 } record) return isVisited;
@@ -39,7 +42,7 @@ internal sealed class CopiedFiles(HhsNode node)
 
     private IEnumerable<ContentHash> UndecidedOf(KeptRecord record) => record.By.Except(SourcesOf(record));
 
-    // A copy may be made from another copy, in an object that this device has not opened. So all objects that name the file are read.
+    // A copy may be made from another copy, in an object that this device has not opened. So all objects that refer to the file are read.
     private async Task DecidePendingAsync()
     {
         Volatile.Write(ref _isScheduled, 0);
@@ -69,7 +72,7 @@ internal sealed class CopiedFiles(HhsNode node)
         var copies = new List<Copy>();
         foreach (var written in found.GroupBy(one => one.Author))
         {
-            // The present rights are read first, because a change of them adds to the history before it takes effect.
+            // Read the current rights first, because a change of rights adds to the history before it takes effect.
             ContentHash[] present = _records.OwnerOf(written.Key) is { } user ? [.. _records.RightsOf(user).Select(right => right.Object)] : [];
             var history = _history.Of(id, written.Key);
             copies.AddRange(written.Select(one => new Copy(one.File, id, one.Author, history.Find(past => one.Index < past.Entries)?.Readable ?? present)));
@@ -84,6 +87,8 @@ internal sealed class CopiedFiles(HhsNode node)
         return isAllowed;
     }
 
-    /// <summary>A reference to another object's file. <c>Readable</c> lists the objects that its author could read when it arrived.</summary>
+    /// <summary>
+    /// A copied reference to another object's file. <c>Readable</c> lists the objects that its author could read when the reference arrived.
+    /// </summary>
     private sealed record Copy(KeptRecord File, ContentHash To, KeyId Author, IReadOnlyList<ContentHash> Readable);
 }

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Hosting;
 
-/// <summary>A family of collections. Each is made once, since it keeps the order of unawaited calls.</summary>
+/// <summary>A family of collections whose names share a prefix. Each collection is cached, because its instance keeps unawaited calls in order.</summary>
 internal class Family<TCollection>(string family, HostedNode host, Func<string, TCollection> make) : IReplicatedFamily
 {
     private readonly ConcurrentDictionary<string, TCollection> _made = new(StringComparer.Ordinal);
@@ -17,7 +17,7 @@ internal class Family<TCollection>(string family, HostedNode host, Func<string, 
     public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default) =>
         [.. new LocalNames((await host.NodeAsync(cancel).ConfigureAwait(false)).Journal, $"{StoreKeys.Name}{family}/").All.Select(n => n.Name)];
 
-    // Two keys that look alike would lead to one collection.
+    // A key must be in Unicode normal form, because two spellings of one key would lead to the same collection.
     private string NameOf(string key)
     {
         string name = $"{family}/{key}";

@@ -2,32 +2,36 @@ using System.Security.Claims;
 
 namespace Hhs.Hosting;
 
-/// <summary>Options of <c>MapHhs</c>. Set them by <c>services.Configure&lt;HhsLoginOptions&gt;</c>.</summary>
+/// <summary>Options of <c>MapHhs</c>. Set them with <c>services.Configure&lt;HhsLoginOptions&gt;</c>.</summary>
 public sealed class HhsLoginOptions
 {
-    /// <summary>Finds the id of a user, which must never change. A login without one is refused.</summary>
+    /// <summary>Returns the id of a user, which must never change. A login without an id is refused.</summary>
     public Func<ClaimsPrincipal, string?> UserId { get; set; } =
         user => user.FindFirstValue(ClaimTypes.NameIdentifier) ?? user.FindFirstValue("sub") ?? user.Identity?.Name;
 
-    /// <summary>Finds when a login began, which <see cref="HhsUsers.RevokeAsync(string, CancellationToken)"/> needs to refuse only earlier logins.</summary>
+    /// <summary>
+    /// Returns the time when a login began. <see cref="HhsUsers.RevokeAsync(string, CancellationToken)"/> needs it to refuse only earlier logins.
+    /// </summary>
     /// <remarks>
     /// If it is null or returns null, the time comes from the claim <c>auth_time</c>, then <c>iat</c>, then the authentication scheme.
     /// A cookie is never newer than its sign-in. A revoked user's login without any time is refused.
     /// </remarks>
     public Func<ClaimsPrincipal, DateTimeOffset?>? LoginTime { get; set; }
 
-    /// <summary>Devices of one user. A further one retires the device that was unused longest, and is refused while all are connected.</summary>
+    /// <summary>The maximum number of devices per user. A further device replaces the least recently used one, or is refused if all are connected.</summary>
     public int DevicesMax { get; set; } = 20;
 
-    /// <summary>Collections that one device can have open, and that one user can make the server create.</summary>
+    /// <summary>
+    /// The maximum number of collections that one device can have open. It also limits how many collections one user can make the server create.
+    /// </summary>
     public int NamesMax { get; set; } = 1000;
 
-    /// <summary>How often the callback is asked again for each open collection.</summary>
+    /// <summary>The interval at which the access callback is called again for each open collection.</summary>
     public TimeSpan CheckEvery { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>A callback that takes longer counts as one that has thrown.</summary>
+    /// <summary>The time limit of the access callback. A slower call is treated as if it had thrown an exception.</summary>
     public TimeSpan CallbackTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The folder with <c>hhs.js</c> and its runtime; null for the files of the package.</summary>
+    /// <summary>The folder with <c>hhs.js</c> and its runtime, or null to use the files of the package.</summary>
     public string? WebFolder { get; set; }
 }

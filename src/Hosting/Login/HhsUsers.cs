@@ -8,13 +8,16 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Hosting;
 
-/// <summary>The users of an app with <c>MapHhs</c>. Inject it, and tell it when a user's rights change. Source: docs/login.md.</summary>
+/// <summary>
+/// Refreshes and revokes the rights of the users of <c>MapHhs</c>. Inject it, and call it when a user's rights change. Source: docs/login.md.
+/// </summary>
 public sealed class HhsUsers
 {
     private readonly HostedNode _host;
     private readonly ServedObjects _served;
     private readonly ConcurrentDictionary<LoginSocket, ContentHash> _sockets = new();
-    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];   // users share them by their hashes
+    // Each user maps to one of these locks by hash.
+    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
     private int _isListening;
 
     internal HhsUsers(HostedNode host, ServedObjects served, HhsLoginOptions options, TimeProvider time) =>
@@ -24,17 +27,20 @@ public sealed class HhsUsers
 
     internal TimeProvider Time { get; }
 
-    /// <summary>Asks the callback again for all collections of a user, also for devices that are offline. Call it after you change a user's rights.</summary>
+    /// <summary>Calls the access callback again for all collections of a user, even for offline devices. Call it after you change a user's rights.</summary>
     /// <remarks>
-    /// It throws what the callback throws. Call it again then.
-    /// After a restore, let the devices sync first: a user who loses a right also loses the writes that the server lacks. See docs/login-hosting.md.
+    /// If the callback throws, this method throws the same exception, and you must call it again.
+    /// After restoring a backup, let the devices sync first, because a user who loses a right also loses the writes that the server lacks.
+    /// See docs/login-hosting.md.
     /// </remarks>
-    /// <param name="userId">The id, see <see cref="HhsLoginOptions.UserId"/>.</param>
-    /// <param name="cancel">Ends the wait, and not the work.</param>
+    /// <param name="userId">The user's id. See <see cref="HhsLoginOptions.UserId"/>.</param>
+    /// <param name="cancel">Cancels the wait, but the work continues.</param>
     public Task RefreshAsync(string userId, CancellationToken cancel = default) =>
         ChangeAsync(HashOf(userId), rights => rights.RefreshAsync()).WaitAsync(cancel);
 
-    /// <summary>Ends all rights and connections of a user at once. The user gets in again only by a later login that the callback allows.</summary>
+    /// <summary>
+    /// Revokes all rights of a user, and closes the user's connections. To get access again, the user needs a new login that the callback allows.
+    /// </summary>
     /// <inheritdoc cref="RefreshAsync" path="/param"/>
     public Task RevokeAsync(string userId, CancellationToken cancel = default) => RevokeAsync(HashOf(userId)).WaitAsync(cancel);
 
@@ -51,7 +57,7 @@ public sealed class HhsUsers
 
     internal void Remove(LoginSocket socket) => _sockets.TryRemove(socket, out _);
 
-    /// <summary>Does work on a user's rights, after all that was begun for that user.</summary>
+    /// <summary>Runs work on a user's rights under that user's lock, so that only one change per user runs at a time on this node.</summary>
     internal async Task InTurnAsync(ContentHash user, Func<UserRights, Task> work)
     {
         var node = await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
@@ -68,7 +74,7 @@ public sealed class HhsUsers
         }
     }
 
-    // Cookies and tokens tell their time in whole seconds. A login that begins after this call must be in a later one.
+    // Cookies and tokens have their time in whole seconds. So this waits for the next second, in which a new login counts as later than the revocation.
     private async Task RevokeAsync(ContentHash user)
     {
         var end = DateTimeOffset.FromUnixTimeSeconds(Time.GetUtcNow().ToUnixTimeSeconds() + 1);
@@ -79,7 +85,7 @@ public sealed class HhsUsers
         await secondOver.ConfigureAwait(false);
     }
 
-    // The sockets first, so that the user gets nothing more while the revocations are written.
+    // Notifies the sockets first, so that the user receives no more data while the revocations are written.
     private async Task ChangeAsync(ContentHash user, Func<UserRights, Task> change)
     {
         if (_served.Callback is null) throw new InvalidOperationException("the app has no users yet: call app.MapHhs first");
@@ -87,7 +93,7 @@ public sealed class HhsUsers
         await InTurnAsync(user, change).ConfigureAwait(false);
     }
 
-    // News that is lost between the nodes of a cluster waits for the next regular check.
+    // If the message to another cluster node is lost, that node finds the change at its next periodic check.
     private Task TellSocketsAsync(ContentHash user, HhsNode node)
     {
         node.TellOtherNodes(new UserChanged(user));

@@ -14,7 +14,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
-/// <summary>The endpoint of <c>MapHhs</c>. A plain request learns who is logged in, and a WebSocket syncs. Source: docs/protocol/login.md.</summary>
+/// <summary>
+/// The endpoint of <c>MapHhs</c>. A plain HTTP request returns the logged-in user, and a WebSocket request syncs. Source: docs/protocol/login.md.
+/// </summary>
 internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjects served, IHostApplicationLifetime lifetime, ILogger<HhsUsers> log)
 {
     public async Task AnswerAsync(HttpContext http)
@@ -24,7 +26,8 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         string? id = http.User.Identity?.IsAuthenticated == true ? users.Options.UserId(http.User) : null;
         var (node, now) = (await host.NodeAsync(http.RequestAborted).ConfigureAwait(false), users.Time.GetUtcNow());
         var user = HhsUsers.HashOf(id ?? "");
-        // Only a page that may read this endpoint's answers has the pass: one of this origin, or one that the app's CORS policy allows, with a token.
+        // The pass protects the socket against cross-site requests. Only a page that may read this endpoint's responses can know the pass:
+        // a page of this origin, or a page with a token that the app's CORS policy allows.
         bool hasToken = http.Request.Headers.Authorization.Count > 0;
         string pass = Base64Url.EncodeToString(Convert.FromBase64String(NodeActor.SeedOf(node.Identity, $"\tpass {user} {hasToken}")));
         string origin = $"{http.Request.Headers.Origin}";
@@ -54,7 +57,7 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         await http.Response.WriteAsJsonAsync(answer, JsonSerializerOptions.Default).ConfigureAwait(false);
     }
 
-    // The app authenticates a socket once, so even one of a long login ends after a while.
+    // The app authenticates a socket only once, so the socket's lifetime is limited even if the login lasts longer.
     private async Task SyncAsync(HttpContext http, HhsNode node, LoginDevice login, TimeSpan? left)
     {
         using var expiry = new CancellationTokenSource(left < SocketLifeMax ? left.Value : SocketLifeMax, users.Time);
@@ -62,7 +65,8 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         var accept = new WebSocketAcceptContext { SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null };
         accept.KeepAliveInterval = node.Limits.KeepAlive;
         using var socket = await http.WebSockets.AcceptWebSocketAsync(accept).ConfigureAwait(false);
-        if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(Pieces.FileBytesMax);   // devices come and go
+        // Devices are often offline, so the server downloads attachments of any size, unless the app has set its own limit.
+        if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(Pieces.FileBytesMax);
         await new LoginSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users, served, log).RunAsync(end.Token).ConfigureAwait(false);
     }
 
@@ -72,7 +76,7 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
 }
 
 /// <summary>Moves the token of a page's WebSocket into the Authorization header, before the app authenticates.</summary>
-/// <remarks>A browser sets no header on a WebSocket, and a token in the address would be logged. So it travels as a subprotocol.</remarks>
+/// <remarks>A browser cannot set headers on a WebSocket, and a token in the URL would be logged. So the token is sent as a subprotocol.</remarks>
 internal sealed class TokenFilter : IStartupFilter
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use((http, rest) =>
@@ -82,7 +86,7 @@ internal sealed class TokenFilter : IStartupFilter
         if (protocols[true].FirstOrDefault()?[Prefix.Length..] is not { } token || !Base64Url.IsValid(token)) return rest(http);
         headers.Authorization = $"Bearer {Encoding.UTF8.GetString(Base64Url.DecodeFromChars(token))}";
         headers.SecWebSocketProtocol = string.Join(", ", protocols[false]);
-        headers.Remove("Cookie");   // any site can send it beside a token that is worth nothing
+        headers.Remove("Cookie");   // Ignore the cookie, because any site could make the browser send it together with an invalid token.
         return rest(http);
     }));
 

@@ -7,22 +7,22 @@ using Hhs.Model.Identity;
 namespace Hhs.Hosting;
 
 /// <summary>A user's device with its latest login.</summary>
-/// <param name="User">Hash of the user's id.</param>
-/// <param name="Key">The key that its handshake has proved.</param>
-/// <param name="Claims">The callback is asked with them, also while the device is offline.</param>
-/// <param name="Issued">When the login began; null where the app's authentication does not tell.</param>
-/// <param name="Used">When the device connected last.</param>
+/// <param name="User">The hash of the user's id.</param>
+/// <param name="Key">The device's key, as authenticated by the handshake.</param>
+/// <param name="Claims">The claims that are passed to the access callback, even while the device is offline.</param>
+/// <param name="Issued">The time when the login began, or null if the app's authentication does not provide it.</param>
+/// <param name="Used">The time when the device last connected.</param>
 internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal Claims, DateTimeOffset? Issued, DateTimeOffset Used);
 
-/// <summary>A device's right in one collection. <c>Writer</c> is the key that holds the permission, and null for a viewer.</summary>
+/// <summary>A device's right in one collection. <c>Writer</c> is the key that has the write permission, or null for a viewer.</summary>
 internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object, KeyId? Writer);
 
-/// <summary>Devices and their rights in the store. Each has a setting of its own, so the nodes of a cluster never overwrite each other's.</summary>
+/// <summary>Stores devices and their rights. Each record is a separate setting in the store, so cluster nodes never overwrite each other's records.</summary>
 internal sealed class LoginRecords(IJournal journal)
 {
     public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. All($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
 
-    // A claim can hold the bearer token itself, and so can the identity's bootstrap context.
+    // Token claims and the identity's bootstrap context are not stored, because they can contain the bearer token itself.
     public void Put(LoginDevice device)
     {
         using var bytes = new MemoryStream();
@@ -43,7 +43,7 @@ internal sealed class LoginRecords(IJournal journal)
         Put($"owner/{key}", user?.ToString());
     }
 
-    /// <summary>The rights of all devices of a user, in one collection or in all.</summary>
+    /// <summary>Returns the rights of all devices of a user in one collection, or in all collections if the name is null.</summary>
     public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>
         [.. All($"right/{user}/{(name is null ? "" : $"{name}\t")}")
             .Select(found => ReadRight(name is null ? found.Name : $"{name}\t{found.Name}", found.Text))];
@@ -62,7 +62,7 @@ internal sealed class LoginRecords(IJournal journal)
         Put($"right/{user}/{right.Name}\t{right.Device}", null);
     }
 
-    /// <summary>Counts a collection that a user makes the server create; false if that is one too many.</summary>
+    /// <summary>Counts a collection that a user makes the server create. Returns false if the user has reached the limit.</summary>
     public bool TryCountCreated(ContentHash user, int most)
     {
         int count = (int)(Number(Get($"created/{user}")) ?? 0);
@@ -70,17 +70,17 @@ internal sealed class LoginRecords(IJournal journal)
         return count < most;
     }
 
-    /// <summary>Logins that began before this time have ended.</summary>
+    /// <summary>Returns the time of the user's last revocation, or null if there was none. Logins that began before that time are invalid.</summary>
     public DateTimeOffset? RevokedAt(ContentHash user) => Time(Get($"revoked/{user}"));
 
     public void Revoke(ContentHash user, DateTimeOffset at) => Put($"revoked/{user}", $"{at.UtcTicks}");
 
-    /// <summary>Whether the readers of an object get a file that another object has named first.</summary>
+    /// <summary>Returns true if the readers of an object may download a file that another object referred to first.</summary>
     public bool IsCopied(ContentHash file, ContentHash to) => Get($"copied/{to}/{file}") is not null;
 
     public void SetCopied(ContentHash file, ContentHash to) => Put($"copied/{to}/{file}", "");
 
-    // A collection without attachments is neither the source nor the target of a copied reference.
+    // Saves the user's current rights in the history. A collection without attachments needs none, because no copied reference involves it.
     private void BeforeChange(ContentHash user, DeviceRight right)
     {
         if (NamingMarks.Has(journal, right.Object)) new RightsHistory(journal).Snapshot(RightsOf(user));
@@ -110,7 +110,7 @@ internal sealed class LoginRecords(IJournal journal)
 
     private void Put(string key, string? text)
     {
-        if (Get(key) == text) return;   // each write waits for the disk
+        if (Get(key) == text) return;   // Skip an unchanged value, because each write waits for the disk.
         if (text is null) journal.PutSetting(StoreKeys.Login + key, null);
         else journal.PutSetting(StoreKeys.Login + key, Encoding.UTF8.GetBytes(text));
     }

@@ -11,7 +11,7 @@ namespace Hhs.Hosting;
 /// <summary>Finds the times of a request's login. Source: SECURITY.md.</summary>
 internal static class LoginTimes
 {
-    /// <summary>When the user authenticated, to compare it with the time of a revocation; null if nothing provides it.</summary>
+    /// <summary>Returns the time when the user authenticated, for comparison with the time of a revocation. Returns null if the time is unknown.</summary>
     public static async Task<DateTimeOffset?> FindAsync(HttpContext http, HhsLoginOptions options)
     {
         if (options.LoginTime?.Invoke(http.User) is { } supplied) return supplied;
@@ -20,11 +20,11 @@ internal static class LoginTimes
         var times = new List<DateTimeOffset?>();
         foreach (var ticket in tickets) times.Add(await BeganAsync(http, ticket).ConfigureAwait(false));
 
-        // The oldest counts, so that a new cookie cannot make a revoked token in the same request valid.
+        // The oldest time counts, so that a new cookie cannot make a revoked token in the same request valid.
         return times.Contains(null) ? null : times.Min();
     }
 
-    /// <summary>When the cookie was signed in, or the token was issued; null if nothing provides it.</summary>
+    /// <summary>Returns the time when the cookie was signed in or the token was issued, or null if the time is unknown.</summary>
     /// <remarks>It ignores <c>auth_time</c>, because a page must accept a silent login after <c>signOut</c> as a new one.</remarks>
     public static async Task<DateTimeOffset?> FindIssuedAsync(HttpContext http)
     {
@@ -80,5 +80,5 @@ internal static class LoginTimes
         http.RequestServices.GetService<IAuthenticationSchemeProvider>() is { } schemes ? await schemes.GetSchemeAsync(name).ConfigureAwait(false) : null;
 
     private const string BearerSuffix = ":AccessToken";
-    private const double SecondsMax = 253_402_300_799;   // the end of the year 9999, the limit of DateTimeOffset
+    private const double SecondsMax = 253_402_300_799;   // This is the end of the year 9999, the limit of DateTimeOffset.
 }

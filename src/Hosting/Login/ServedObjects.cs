@@ -14,7 +14,9 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Hosting;
 
-/// <summary>A name that users can open, or a family of such. <c>Kind</c> is the call by which a page opens it.</summary>
+/// <summary>
+/// A collection name that logged-in users can open, or the prefix of a family. <c>Kind</c> is the method by which a page opens it, such as "map".
+/// </summary>
 internal sealed record ServedName(string Name, string Kind, bool IsFamily)
 {
     public bool Covers(string name) => IsFamily ? name.Length > Name.Length + 1 && name.StartsWith($"{Name}/", StringComparison.Ordinal) : name == Name;
@@ -27,14 +29,16 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     };
 }
 
-/// <summary>The objects of an app with a login. A new one is closed to all peers, and every write in it needs a permission.</summary>
-/// <remarks>The ids follow from the node's key and the name. So a cluster makes each object once, and so does a server that has lost its disk.</remarks>
+/// <summary>Opens and creates the objects of an app with a login. A new object is hidden from all peers, and every write needs a permission.</summary>
+/// <remarks>
+/// The ids are derived from the node's key and the name. So all nodes of a cluster create the same object, and so does a server that has lost its disk.
+/// </remarks>
 internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> names) : INamedObjects
 {
-    /// <summary>The app's callback; null without <c>MapHhs</c>.</summary>
+    /// <summary>The app's access callback, or null if the app has not called <c>MapHhs</c>.</summary>
     public AccessCallback? Callback { get; set; }
 
-    // A name in another spelling would lead to the same object, past the callback's check.
+    // Accepts only names in Unicode normal form, because another spelling would reach the same object and bypass the callback's check.
     public ServedName? Find(string name) =>
         LocalNames.WhyNot(name) is null && Accents.Composed(name) == name ? names.FirstOrDefault(served => served.Covers(name)) : null;
 
@@ -55,7 +59,7 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         return await host.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>The permissions of an object; null for one that was made without a login, or was joined.</summary>
+    /// <summary>Returns the id of an object's permissions object. Returns null if the object was created without a login, or was joined.</summary>
     public static ContentHash? PermissionsOf(HhsNode node, ContentHash id, string name, ServedName served) =>
         PayloadsOf(node, name, served.Create) is [var permissions, var governed] && IdOf(governed) == id ? IdOf(permissions) : null;
 

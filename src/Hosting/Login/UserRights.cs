@@ -8,22 +8,27 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
-/// <summary>Turns the callback's answers for one user into grants and revocations. One at a time works for a user on each node.</summary>
+/// <summary>
+/// Turns the access callback's results for one user into grants and revocations. On each node, one instance at a time changes a user's rights.
+/// </summary>
 /// <remarks>
-/// A revoked key is never granted again, since its writes from the time between would count then.
-/// A right is noted before its grant, and forgotten after its revocation. So the next answer finishes what a crash has left.
+/// A revoked key is never granted again, because its writes from the time in between would then become valid.
+/// A right is stored before its grant, and deleted after its revocation. So the next result of the callback completes work that a crash interrupted.
 /// </remarks>
 internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOptions options, ContentHash user)
 {
     private readonly LoginRecords _records = new(node.Journal);
 
-    /// <summary>Whether a key was revoked, so that the user's sockets have to look again.</summary>
+    /// <summary>True if this instance has revoked a key, so that the user's sockets must check their rights again.</summary>
     public bool HasRevoked { get; private set; }
 
-    /// <summary>Whether the app has revoked a login. One without a time could be older than the revocation, so it has ended too.</summary>
+    /// <summary>
+    /// Returns true if the app has revoked a login. A login without a time also counts as revoked, because it could be older than the revocation.
+    /// </summary>
     public bool HasEnded(LoginDevice device) => _records.RevokedAt(user) is { } revoked && (device.Issued is null || device.Issued < revoked);
 
-    /// <exception cref="HhsException">The key is another user's, or all devices of this one are connected.</exception>
+    /// <summary>Registers a device for the user. At the device limit, it retires the least recently used device that is not connected.</summary>
+    /// <exception cref="HhsException">The key belongs to another user, or the limit is reached and all devices are connected.</exception>
     public async Task BindAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected)
     {
         RequireOwn(device.Key);
@@ -45,7 +50,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         _records.Forget(device);
     }
 
-    /// <summary>Ends those of the user's rights that a condition chooses.</summary>
+    /// <summary>Revokes the user's rights that match a condition, in one collection or in all.</summary>
     public async Task RevokeAsync(Func<DeviceRight, bool> isMeant, string? name = null)
     {
         foreach (var right in _records.RightsOf(user, name).Where(isMeant))
@@ -55,7 +60,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         }
     }
 
-    /// <summary>Gives a device the access that the callback has answered. Returns the message for the device.</summary>
+    /// <summary>Gives a device the access that the callback has returned. Returns the response for the device.</summary>
     /// <exception cref="HhsException">A limit is reached, or the object has no permissions and the user is a viewer.</exception>
     public async Task<LoginMessage> ApplyAsync(LoginDevice device, string name, PublicKey writer, Access access)
     {
@@ -80,19 +85,20 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         return new LoginMessage.Opened(name, access, type.Kind, [id, permissions.Id]);
     }
 
-    /// <summary>Asks the callback again for all rights of the user, with the claims of each device's latest login.</summary>
+    /// <summary>Calls the callback again for all rights of the user, with the claims of each device's latest login.</summary>
     public async Task RefreshAsync()
     {
         var devices = _records.DevicesOf(user).ToDictionary(device => device.Key);
         foreach (var right in _records.RightsOf(user))
         {
-            if (!devices.TryGetValue(right.Device, out var device)) continue;   // another node retires it just now
+            if (!devices.TryGetValue(right.Device, out var device)) continue;   // The device is missing if another node is retiring it right now.
             var access = await served.Callback!.AskAsync(device.Claims, right.Name).ConfigureAwait(false);
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
         }
     }
 
-    // A viewer could send what she signs with the key of another device. So news from a login also holds for all older ones, whatever their claims say.
+    // Lowers a device's access, and revokes the writer keys of the user's devices, because a viewer could send entries signed with another device's key.
+    // So a newly lowered access also applies to all older logins, whatever their claims say.
     private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
     {
         bool isNews = access == Access.None ? old is not null : old is not { Writer: null };
@@ -128,7 +134,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (writer != right.Device) _records.SetOwner(writer, null);
     }
 
-    // In a cluster the object's node may hear of the change in the permissions a moment later.
+    // Waits until the object has applied the new permissions. In a cluster, the object's node may receive them a moment later.
     private async Task AdvanceAsync(ContentHash id, KeyId writer, bool mayWrite)
     {
         var handle = await node.OpenAsync(id).ConfigureAwait(false);
@@ -144,7 +150,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         await permissions.Object.AskAsync<bool>(new WriterMessages.IsEnrolled(writer)).ConfigureAwait(false)
         && !await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
 
-    // The app may have dropped the object, or serve the name no more.
+    // Also returns null if the app has dropped the object, or no longer serves the name.
     private async Task<CapabilitiesHandle?> PermissionsAsync(ContentHash id, string name) =>
         node.Journal.Contains(id, id) && served.Find(name) is { } type && ServedObjects.PermissionsOf(node, id, name, type) is { } permissions
             ? new(await node.OpenAsync(permissions).ConfigureAwait(false)) : null;

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
-/// <summary>Serves hhs.js and its runtime to everybody, since a login page needs them too.</summary>
+/// <summary>Serves hhs.js and its runtime without authentication, because a login page needs them too.</summary>
 internal static class WebFiles
 {
     public static void Map(IEndpointRouteBuilder endpoints, string pattern, string? folder)
@@ -17,23 +17,24 @@ internal static class WebFiles
         string root = Path.GetFullPath(folder ?? Path.Combine(AppContext.BaseDirectory, "hhs-web"));
         if (!Directory.Exists(root)) endpoints.ServiceProvider.GetService<ILoggerFactory>()?.CreateLogger("Hhs").LogWarning(Missing + " ({Folder})", root);
         endpoints.MapMethods($"{pattern.TrimEnd('/')}/{{**file:file}}", ["GET", "HEAD"], http => Answer(http, root).ExecuteAsync(http)).AllowAnonymous()
-            .CacheOutput(policy => policy.NoCache());   // the output cache ignores Vary, and would serve Brotli to every client
+            .CacheOutput(policy => policy.NoCache());   // The output cache ignores Vary, and would serve Brotli to every client.
     }
 
     private static IResult Answer(HttpContext http, string root)
     {
         if (!Directory.Exists(root)) return Results.Text(Missing, statusCode: StatusCodes.Status404NotFound);
-        using var files = new PhysicalFileProvider(root);   // finds nothing outside of its folder
+        using var files = new PhysicalFileProvider(root);   // The provider finds no files outside its folder.
         string name = (string)http.GetRouteValue("file")!;
         string? type = Path.GetExtension(name) switch { ".js" => "text/javascript", ".wasm" => "application/wasm", _ => null };
         if (type is null || files.GetFileInfo(name) is not { Exists: true, PhysicalPath: { } path }) return Results.NotFound();
         var (accepted, headers) = (http.Request.GetTypedHeaders().AcceptEncoding.Where(encoding => encoding.Quality != 0), http.Response.Headers);
         var packed = Compressed.FirstOrDefault(copy => accepted.Any(encoding => encoding.Value == copy.Encoding) && File.Exists(path + copy.Ending));
         (headers.ContentEncoding, headers.Vary, path) = (packed.Encoding, "Accept-Encoding", path + packed.Ending);
-        if (name == "offline.js") headers["Service-Worker-Allowed"] = "/";   // the app's pages are above this folder
+        // The service worker must control the app's pages, which are above this folder.
+        if (name == "offline.js") headers["Service-Worker-Allowed"] = "/";
         bool hasVersion = Regex.IsMatch(name, @"^_framework/.+\.\w{10}\.\w+$");
         headers.CacheControl = hasVersion ? "max-age=31536000, immutable" : "no-cache";
-        // By content: two releases of dotnet.js have the same length, and in a reproducible image the same time.
+        // The ETag is a content hash, because two releases of dotnet.js can have the same length and, in a reproducible image, the same time.
         return Results.File(path, type, entityTag: hasVersion ? null : new($"\"{Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))}\""));
     }
 

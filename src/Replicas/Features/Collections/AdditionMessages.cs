@@ -8,11 +8,14 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Additions to numbers in the items of a map. Source: docs/counters.md.</summary>
+/// <summary>Commands that add amounts to the counters in a map's items. Source: docs/counters.md.</summary>
 internal static class AdditionMessages
 {
-    /// <summary>Adds amounts to properties of an item, by one operation.</summary>
-    /// <remarks>Refuses with <see cref="NoSuchItem"/>, and with <see cref="MapMessages.NothingToDo"/> if each amount is 0 or its property null.</remarks>
+    /// <summary>Adds amounts to properties of an item, in one operation.</summary>
+    /// <remarks>
+    /// It is refused with <see cref="NoSuchItem"/> if the item is missing.
+    /// It is refused with <see cref="MapMessages.NothingToDo"/> if every amount is 0 or belongs to a property that is null.
+    /// </remarks>
     public sealed record Add(string Key, IReadOnlyList<(string Property, decimal Amount)> Amounts) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -23,7 +26,8 @@ internal static class AdditionMessages
             {
                 var fields = ItemFields.Of(record, record.View(at), Key);
                 if (fields.Itself is null) return ObjectTypes.Refuse(NoSuchItem, out why);
-                // Other spellings of a property are known only once the items have been looked through. Null is stored as an object, and is none.
+                // A property that seems to be missing may be stored in another case, which is known only after the items have been read.
+                // An item that is null is stored as a JSON object, but has no properties to add to.
                 bool lacksOne = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
                 if (lacksOne && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return ObjectTypes.Refuse(NoSuchItem, out why);
             }
@@ -31,17 +35,18 @@ internal static class AdditionMessages
         }
     }
 
-    /// <summary>An amount to be added to a property.</summary>
-    /// <param name="Property">The property.</param>
-    /// <param name="Amount">So much more or less.</param>
-    /// <param name="Start">The number of an item that lacks the property.</param>
+    /// <summary>An amount to add to a property.</summary>
+    /// <param name="Property">The name of the property.</param>
+    /// <param name="Amount">The amount, which may be negative.</param>
+    /// <param name="Start">The number to start from if the item lacks the property.</param>
     public sealed record Addition(string Property, decimal Amount, decimal Start = 0);
 
-    /// <summary>Appends the fields of an item's additions; answers why they cannot be written, or null.</summary>
-    /// <param name="item">The item.</param>
-    /// <param name="now">Its fields at the version that is written on.</param>
-    /// <param name="numbers">The numbers there.</param>
-    /// <param name="fields">The fields of the operation.</param>
+    /// <summary>Appends the record fields for an item's additions.</summary>
+    /// <param name="item">The item with its additions.</param>
+    /// <param name="now">The item's stored fields, at the version that the operation is based on.</param>
+    /// <param name="numbers">The counters of the map at that version.</param>
+    /// <param name="fields">The fields of the operation, to which this method appends.</param>
+    /// <returns>The reason why the additions cannot be written, or null on success.</returns>
     public static Reject? Write(StoredItem item, ItemFields now, ItemNumbers numbers, List<(string, Literal)> fields)
     {
         if (!Literal.Boolean.True.Equals(now.Itself)) return NoSuchItem;
@@ -66,13 +71,13 @@ internal static class AdditionMessages
         return null;
     }
 
-    /// <summary>Why an addition is refused whose item is not there, or is a plain value.</summary>
+    /// <summary>The refusal of an addition whose item is missing, or is a plain value without properties.</summary>
     public static readonly Reject NoSuchItem = new(RejectCode.InvalidOperation, "there is no such item with properties to add to");
 
-    /// <summary>The limit of a counter's number.</summary>
+    /// <summary>The error text for a number that exceeds the limits of a counter.</summary>
     public const string TooManyDigits = $"a counter has at most {ItemNumber.LimitsText}";
 
-    /// <summary>The limit of a counter's name.</summary>
+    /// <summary>The error text for a counter whose key and property name are too long.</summary>
     public static readonly string NameTooLong = $"key and name of a counter have at most {ItemAddition.NameUnitsMax} characters together";
 
     private static readonly Reject TooMany = new(RejectCode.OverLimit, $"one operation adds to {ItemAddition.PerOperationMax} properties of an item");

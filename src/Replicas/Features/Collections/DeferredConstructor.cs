@@ -28,14 +28,14 @@ internal sealed class DeferredConstructor
         _onDeserialized = type.OnDeserialized;
     }
 
-    /// <summary>Changes the metadata of a type, which must still be mutable.</summary>
+    /// <summary>Changes the JSON metadata of a type so that its constructor runs last. The metadata must still be mutable.</summary>
     public static void Install(JsonTypeInfo type, ConstructorInfo constructor)
     {
         var deferred = new DeferredConstructor(type, constructor);
         foreach (var property in type.Properties) deferred.Intercept(property);
         // An uninitialized object has no collections to fill.
         type.PreferredPropertyObjectCreationHandling = JsonObjectCreationHandling.Replace;
-        // This removes the parameters from the properties, so it comes after Intercept.
+        // Setting CreateObject removes the parameters from the properties, so it must come after Intercept.
         type.CreateObject = () => deferred.Allocate(type.Type);
         type.OnDeserializing = deferred.Begin;
         type.OnDeserialized = deferred.Finish;
@@ -50,7 +50,7 @@ internal sealed class DeferredConstructor
         if (!isRead) return;
         property.Set = (item, value) =>
         {
-            // The serializer also fills objects that exist already: the values of properties without a setter.
+            // The serializer also populates existing objects, namely the values of properties without a setter. Such an object is not pending.
             if (!_pending.TryGetValue(item, out var pending)) set?.Invoke(item, value);
             else if (parameter is not null) pending.Arguments[parameter.Position] = value;
             else pending.Properties.Add((set!, value));

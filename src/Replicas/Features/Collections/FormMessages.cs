@@ -8,36 +8,38 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands, questions and deltas by which items are read with their versions, and saved at one.</summary>
+/// <summary>Commands, queries and deltas that read items with their versions, and save a form against its version.</summary>
 internal static class FormMessages
 {
-    /// <summary>The answer of a question for items, each with its version.</summary>
+    /// <summary>Wraps a query for items, and adds its version to each item of the result.</summary>
     public sealed record WithVersions(IObjectQuery Query) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => Filled(Query.Answer(target, at), target, at);
     }
 
-    /// <summary>The items that a delta tells of, each with its version.</summary>
+    /// <summary>Wraps a delta of items, and adds its version to each changed item.</summary>
     public sealed record ChangesWithVersions(IObjectDelta Delta) : IObjectDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (Delta.Between(target, before, after) is not { } told) return null;
-            // A part with a new snapshot is compared with its past in a log whose hashes nobody else has.
+            // A partial copy with a new snapshot is compared with its past in a temporary log, whose hashes no peer has.
+            // So the versions come from the partial copy itself.
             return target.Scope.Compared is { } part ? Filled(told, part, part.Scope.Log.FrontierVersion) : Filled(told, target, after);
         }
     }
 
-    /// <summary>The change that a delta tells, with the version that it leads to: null if that has too many tips, or a part has a new snapshot.</summary>
+    /// <summary>Wraps a delta, and pairs each change with the version of the object after that change.</summary>
+    /// <remarks>The version is null if it has too many heads, or if a partial copy has received a new snapshot.</remarks>
     public sealed record Batches(IObjectDelta Delta) : IObjectDelta
     {
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
             Delta.Between(target, before, after) is { } told ? (told, target.Scope.Compared is null ? ObjectMessages.Changes.Told(target, after) : null) : null;
     }
 
-    /// <summary>An item as it was when a form was opened; answers a list, which is empty if the version is none of that item.</summary>
+    /// <summary>Returns a list with the item as it was when a form was opened. The list is empty if the version does not belong to that item.</summary>
     public sealed record Opened(string Key, Position Version) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -54,12 +56,12 @@ internal static class FormMessages
         private static IReadOnlyList<StoredItem> ListOf(StoredItem? item) => item is null ? [] : new[] { item };
     }
 
-    /// <summary>Writes the properties that a form has changed, as if that had happened when it was opened.</summary>
+    /// <summary>Writes the properties that a form has changed, as if they had been written when the form was opened.</summary>
     /// <remarks>
-    /// The write leaves out of its history only the later writes of those properties, and a removal. So mostly it is an ordinary one. Right at the item's
-    /// version it would be refused for everybody who was let in since the item was last written.
+    /// The entry excludes from its history only the later writes of those properties, and a removal of the item. So it is usually an ordinary write.
+    /// An entry based directly on the item's version would be refused for every writer who got permission after the item was last written.
     /// </remarks>
-    /// <param name="Edits">The item with those properties alone.</param>
+    /// <param name="Edits">The item with only the changed properties.</param>
     /// <param name="Version">A version for which <see cref="Opened"/> has found the item.</param>
     public sealed record Save(StoredItem Edits, Position Version) : IConcurrentCommand
     {
@@ -74,7 +76,7 @@ internal static class FormMessages
             }
             else if (record.Scope.Log.TryVersion(Version, out var then)) unseen.AddRange(WritesSince(record, then, now, changed));
             else return NotHereYet;
-            // Without edits only an item that was removed is written.
+            // A form without edits is written only if it must bring back a removed item.
             bool isDue = Edits.Properties.Count > 0 || !IsThere(record, now);
             if (isDue) operations.AddRange(ItemBatches.Of([Edits]).Select(part => new MapMessages.Put(part)));
             return null;
@@ -89,7 +91,7 @@ internal static class FormMessages
             var edited = Edits.Properties.Entries.ToArray().Select(property => property.Key).ToHashSet(StringComparer.Ordinal);
             var anyCase = edited.ToHashSet(StringComparer.OrdinalIgnoreCase);
             edited.UnionWith(changed.Where(anyCase.Contains));
-            // Each change writes the field of the item itself again, so only another value there tells of a removal.
+            // Every change rewrites the item's own field, so only a different value in that field indicates a removal.
             if (!Equals(Added(record, then), Added(record, now))) edited.Add("");
             var (log, counts) = (record.Scope.Log, record.Counts(now));
             return edited.SelectMany(property => log.EntriesBetween(then, now, TagFilter.Of(record.FieldTag(StoredItem.Field(Edits.Key, property)))))
@@ -110,7 +112,7 @@ internal static class FormMessages
         _ => answer,
     };
 
-    // A version of another map looks the same.
+    // A version from another map cannot be distinguished from a version that has not arrived yet.
     private static readonly Reject NotHereYet = new(RejectCode.Declined, "the version of the form has not arrived here yet: try again, or read the item again");
 
     private static readonly Reject NoHistory =

@@ -1,14 +1,14 @@
 namespace Hhs.Actors.Collections;
 
-/// <summary>Names that a property of an item had in earlier versions of the app: items that have only those are read, too.</summary>
+/// <summary>Lists the names that a property had in earlier versions of your app, so that items stored under those names can still be read.</summary>
 /// <remarks>
-/// What is written has the new name, which earlier versions of the app do not know. As long as somebody uses one, keep the old name with
+/// Writes use the new name, which earlier versions of the app do not know. While such a version is still in use, keep the old name with
 /// <see cref="System.Text.Json.Serialization.JsonPropertyNameAttribute"/> instead.
 /// </remarks>
-/// <param name="names">The names as they were stored, the latest first.</param>
+/// <param name="names">The former names as they were stored, the latest first.</param>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Parameter)]
 public sealed class FormerNamesAttribute(params string[] names) : Attribute
 {
-    /// <summary>The names.</summary>
+    /// <summary>The former names as they were stored, the latest first.</summary>
     public IReadOnlyList<string> Names { get; } = names;
 }

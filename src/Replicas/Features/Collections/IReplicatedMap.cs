@@ -4,148 +4,172 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Items of an app's own type by keys, which merge property by property.</summary>
+/// <summary>A replicated map from string keys to items of your own type. Concurrent changes merge property by property.</summary>
 /// <remarks>
-/// Two people who change different properties of one item while they are apart both keep their change.
-/// A change to an item that somebody else removes at the same time brings the item back.
-/// Calls that change one item take effect in their order, also where you do not await them. A <c>PutAsync</c> of many items is not ordered.
-/// Errors: <see cref="HhsException"/> if something is refused, or cannot be kept as it is;
-/// <see cref="ObjectNotHereException"/> as long as nothing has come of somebody else's map. Source: docs/types/collections.md.
+/// <para>
+/// If two users change different properties of one item concurrently, both changes are kept.
+/// If one user changes an item while another removes it, the item comes back.
+/// </para>
+/// <para>
+/// Calls that change the same item take effect in call order, even if you do not await them. A <c>PutAsync</c> of many items is not part of that order.
+/// </para>
+/// <para>
+/// Methods throw <see cref="HhsException"/> if a call is refused, or if an item cannot be stored without loss.
+/// After a join, they throw <see cref="ObjectNotHereException"/> until the first data of the joined map arrives. Source: docs/types/collections.md.
+/// </para>
 /// </remarks>
-/// <typeparam name="T">The type of the items: what System.Text.Json writes and reads.</typeparam>
+/// <typeparam name="T">The type of the items. System.Text.Json must be able to serialize and deserialize it.</typeparam>
 public interface IReplicatedMap<T> where T : notnull
 {
-    /// <summary>Adds an item under a new key, and answers that.</summary>
+    /// <summary>Adds an item under a new random key, and returns the key.</summary>
     Task<string> AddAsync(T item, CancellationToken cancel = default);
 
-    /// <summary>Writes those properties of an item that differ from what is known here, or adds it.</summary>
+    /// <summary>Adds or replaces an item. Only the properties that differ from the local copy are written.</summary>
     Task PutAsync(string key, T item, CancellationToken cancel = default);
 
-    /// <summary>Does the same for many items, and answers how many were new or different.</summary>
+    /// <summary>Adds or replaces many items, and returns how many of them were new or different.</summary>
     Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default);
 
-    /// <summary>Saves a form: writes the properties in which it differs from the item at its <see cref="VersionAttribute"/>. Others' changes stay.</summary>
+    /// <summary>Saves an edited form without losing other users' changes. Only the properties that the form has changed are written.</summary>
     /// <remarks>
-    /// A property that somebody else has changed, too, is a conflict. An item that was removed comes back. An item without a version is put.
+    /// The form is compared with the item at the version in its <see cref="VersionAttribute"/> property. A form without a version replaces the item.
+    /// A property that another user has also changed becomes a conflict. An item that was removed comes back.
     /// A form is refused if it conflicts with an edit from before this node was allowed to write. Source: docs/forms.md.
     /// </remarks>
-    /// <returns>The item as it is then, with its new version. A form that stays open goes on with that.</returns>
-    /// <exception cref="HhsException">The version is none of this item, or has not arrived yet; or only a part is here, and the item has changed.</exception>
+    /// <returns>The merged item with its new version. A form that stays open must continue with this item.</returns>
+    /// <exception cref="HhsException">
+    /// The version does not belong to this item or has not arrived yet, or this device has only a partial copy and the item has changed.
+    /// </exception>
     Task<T> SaveAsync(string key, T item, CancellationToken cancel = default) => throw new NotSupportedException("this map saves no forms");
 
-    /// <summary>Changes an item as it is known here; answers what it is then, or nothing where there is none.</summary>
-    /// <param name="key">Its key.</param>
+    /// <summary>Changes an item based on its current local state.</summary>
+    /// <param name="key">The item's key.</param>
     /// <param name="change">
-    /// Makes the new item of the old one. Only the properties that it changes are written.
-    /// It is called again if one of them has changed at this node meanwhile; for a type with a <see cref="VersionAttribute"/>, after any change.
-    /// It must not wait for another change of this item.
+    /// Returns the new item for the old one. Only the properties that it changes are written.
+    /// It is called again if one of those properties has changed on this node meanwhile.
+    /// For a type with a <see cref="VersionAttribute"/>, it is called again after any change of the item.
+    /// It must not wait for another change of the same item.
     /// </param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <returns>The changed item, or the type's default value if there is no item with this key.</returns>
     Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default);
 
-    /// <summary>Removes an item; answers whether it was there.</summary>
+    /// <summary>Removes an item, and returns true if it existed.</summary>
     Task<bool> RemoveAsync(string key, CancellationToken cancel = default);
 
-    /// <summary>An item; the type's default where there is none.</summary>
-    /// <exception cref="HhsException">It cannot be read as one: another program or a later version of the app wrote it.</exception>
+    /// <summary>Returns the item with a key, or the type's default value if there is none.</summary>
+    /// <exception cref="HhsException">The item cannot be deserialized, because another program or a later version of the app wrote it.</exception>
     Task<T?> GetAsync(string key, CancellationToken cancel = default);
 
-    /// <summary>Number of items.</summary>
+    /// <summary>Returns the number of items.</summary>
     Task<int> CountAsync(CancellationToken cancel = default);
 
-    /// <summary>All items that can be read, see <see cref="UnreadableAsync"/> for others.</summary>
+    /// <summary>Returns all items by key. Items that cannot be deserialized are left out, and <see cref="UnreadableAsync"/> lists them.</summary>
     Task<IReadOnlyDictionary<string, T>> ToDictionaryAsync(CancellationToken cancel = default);
 
-    /// <summary>The items with a value in a property: <c>WhereAsync(todo => todo.Done, false)</c>.</summary>
+    /// <summary>Returns the items whose property equals a value: <c>WhereAsync(todo => todo.Done, false)</c>.</summary>
     Task<IReadOnlyDictionary<string, T>> WhereAsync<TValue>(Expression<Func<T, TValue>> property, TValue value, CancellationToken cancel = default);
 
-    /// <summary>Begins a query with a condition: <c>Where(todo => !todo.Done).OrderBy(todo => todo.Due).Take(20).ToListAsync()</c>.</summary>
+    /// <summary>Starts a query with a condition: <c>Where(todo => !todo.Done).OrderBy(todo => todo.Due).Take(20).ToListAsync()</c>.</summary>
     MapQuery<T> Where(Expression<Func<T, bool>> condition) => MapQuery<T>.Of(this).Where(condition);
 
-    /// <summary>Begins a query for the items by a value, the least first.</summary>
+    /// <summary>Starts a query that sorts the items by a value, in ascending order.</summary>
     MapQuery<T> OrderBy<TValue>(Expression<Func<T, TValue>> value) => MapQuery<T>.Of(this).OrderBy(value);
 
-    /// <summary>Begins a query for the items by a value, the greatest first.</summary>
+    /// <summary>Starts a query that sorts the items by a value, in descending order.</summary>
     MapQuery<T> OrderByDescending<TValue>(Expression<Func<T, TValue>> value) => MapQuery<T>.Of(this).OrderByDescending(value);
 
-    /// <summary>Begins a query for all items but the first ones, in the order of their keys.</summary>
+    /// <summary>Starts a query that skips the first items, in key order.</summary>
     MapQuery<T> Skip(int count) => MapQuery<T>.Of(this).Skip(count);
 
-    /// <summary>Begins a query for the first items, in the order of their keys.</summary>
+    /// <summary>Starts a query that returns the first items, in key order.</summary>
     MapQuery<T> Take(int count) => MapQuery<T>.Of(this).Take(count);
 
-    /// <summary>The keys of the items that cannot be read, with the reason.</summary>
-    /// <remarks>Another program or a later version of the app wrote them. They stay as they are.</remarks>
+    /// <summary>Returns the keys of the items that cannot be deserialized, each with the reason.</summary>
+    /// <remarks>Another program or a later version of the app wrote these items. They stay in the map unchanged.</remarks>
     Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default);
 
-    /// <summary>What changes, here or elsewhere, from now on until cancelled.</summary>
-    /// <remarks>All items of a map that has yet to come are changes, too.</remarks>
+    /// <summary>Streams the local and remote changes of the map, from now until cancelled.</summary>
+    /// <remarks>If a joined map has not arrived yet, all its items are reported as changes when they arrive.</remarks>
     IAsyncEnumerable<ItemChange<T>> ChangesAsync(CancellationToken cancel = default);
 
-    /// <summary>The same for who shows the items: nothing is missed between reading and listening.</summary>
-    /// <param name="withAll">Whether all items that are here already come first.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <summary>Streams the changes of the map, optionally after all existing items, so that a view misses no change after its first read.</summary>
+    /// <param name="withAll">True to receive all existing items first.</param>
+    /// <param name="cancel">Ends the stream.</param>
     IAsyncEnumerable<ItemChange<T>> ChangesAsync(bool withAll, CancellationToken cancel = default);
 
-    /// <summary>The changes since the version of a batch that you have stored, as one batch, and then each until cancelled. Null gives all first.</summary>
-    /// <exception cref="HhsException">The text is no version, or that version is not here.</exception>
+    /// <summary>Streams batches of changes until cancelled. The first batch has all changes since a version that you stored from an earlier batch.</summary>
+    /// <remarks>If the version is null, the first batch has all items.</remarks>
+    /// <exception cref="HhsException">The text is not a valid version, or this device does not have that version.</exception>
     IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
 
-    /// <summary>The properties about which people who wrote at the same time disagree; the last value of each is shown meanwhile.</summary>
-    /// <remarks>Also a number that they changed to the same value, since a sale may be lost in that. See <see cref="CounterAttribute"/>.</remarks>
+    /// <summary>Returns the properties that users have concurrently set to different values. Until you resolve a conflict, its last value is shown.</summary>
+    /// <remarks>
+    /// A number that was concurrently changed to the same value is also a conflict, because one change, such as a sale, may be lost.
+    /// See <see cref="CounterAttribute"/>.
+    /// </remarks>
     Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default);
 
-    /// <summary>Settles a conflict.</summary>
-    /// <param name="conflict">A conflict of <see cref="ConflictsAsync"/>.</param>
-    /// <param name="choice">Index of the value to keep.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Resolves a conflict by choosing one of its values.</summary>
+    /// <param name="conflict">A conflict that <see cref="ConflictsAsync"/> returned.</param>
+    /// <param name="choice">The index of the value to keep.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default);
 
-    /// <summary>The last writer of each item, and the time, by the items' keys.</summary>
-    /// <exception cref="HhsException">Only a part of the map is here.</exception>
+    /// <summary>Returns the last writer of each item and the time of that write, by key.</summary>
+    /// <exception cref="HhsException">This device has only a partial copy of the map.</exception>
     Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default) =>
         throw new NotSupportedException("this map has no authors");
 
-    /// <summary>An invitation for somebody else's <see cref="JoinAsync"/>, or <c>hhs join</c>.</summary>
-    /// <remarks>Anybody who sees it can read the map. In a map without an authority, they can write too.</remarks>
+    /// <summary>Returns an invitation that another device can pass to <see cref="JoinAsync"/> or <c>hhs join</c>.</summary>
+    /// <remarks>Anybody who has the invitation can read the map. If the map has no permissions, they can also write to it.</remarks>
     Task<string> InviteAsync(CancellationToken cancel = default);
 
-    /// <summary>Takes part in somebody else's map from now on, under the name that this one has.</summary>
-    /// <exception cref="HhsException">This one has items already (see <see cref="JoinWithItemsAsync"/>), or it is no invitation to a map.</exception>
+    /// <summary>Switches this map to the map of an invitation, and syncs that map from now on. The joined map takes over the local name.</summary>
+    /// <exception cref="HhsException">
+    /// This map already has items (see <see cref="JoinWithItemsAsync"/>), or the text is not an invitation to a map.
+    /// </exception>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 
-    /// <summary>Joins somebody else's map, and copies the items of this one into it. A key that the joined map has keeps its item there.</summary>
-    /// <remarks>With items to copy, it waits for the joined map. Until it is done, this map stays as it is. A repeated call doubles nothing.</remarks>
-    /// <exception cref="HhsException">You may not write there, this map is private and the other is not, or it is no invitation to a map.</exception>
+    /// <summary>Joins the map of an invitation, and copies the items of this map into it. If both maps have a key, the joined map's item is kept.</summary>
+    /// <remarks>
+    /// If there are items to copy, the call waits until the joined map has arrived. This map stays unchanged until the call completes.
+    /// Repeating the call creates no duplicates.
+    /// </remarks>
+    /// <exception cref="HhsException">
+    /// You may not write to the joined map, or this map is private and the joined map is not, or the text is not an invitation to a map.
+    /// </exception>
     Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) => throw new NotSupportedException("this map copies no items");
 
-    /// <summary>Takes a part of somebody else's map, such as <c>items a..f</c> or <c>item KEY</c>, and keeps it up; done when it is here.</summary>
+    /// <summary>Joins the map of an invitation as a partial copy, such as <c>items a..f</c> or <c>item KEY</c>, and keeps that copy in sync.</summary>
     /// <remarks>
-    /// The inviter is believed about what the map holds. Questions about all items answer those that are here; one about another item is refused.
-    /// Source: docs/partial-sync.md.
+    /// The task completes when the partial copy has arrived. This device trusts the inviter about the map's contents.
+    /// A read of all items returns only the items in the partial copy. A read of a key outside the partial copy is refused. Source: docs/partial-sync.md.
     /// </remarks>
-    /// <exception cref="HhsException">As for <see cref="JoinAsync"/>; or there is no such part, or nobody showed it in time.</exception>
+    /// <exception cref="HhsException">As for <see cref="JoinAsync"/>, or the selection is not valid, or no peer has sent the data in time.</exception>
     Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => throw new NotSupportedException("this map takes no parts");
 
-    /// <summary>The record under the map: its id, log and status.</summary>
+    /// <summary>Returns the handle of the record that stores the map, which has its id, log and status.</summary>
     Task<RecordHandle> RecordAsync(CancellationToken cancel = default);
 }
 
-/// <summary>An item that was added, changed or removed.</summary>
-/// <param name="Key">Its key.</param>
-/// <param name="Item">What it is now; the type's default where it was removed, or cannot be read.</param>
-/// <param name="IsRemoved">Whether it was removed.</param>
+/// <summary>A change of a map: an item was added, changed or removed.</summary>
+/// <param name="Key">The item's key.</param>
+/// <param name="Item">The item after the change. It is the type's default value if the item was removed or cannot be deserialized.</param>
+/// <param name="IsRemoved">True if the item was removed.</param>
 public sealed record ItemChange<T>(string Key, T? Item, bool IsRemoved)
 {
-    /// <summary>Why the item cannot be read; null if it can.</summary>
+    /// <summary>The reason why the item cannot be deserialized, or null if there is no problem.</summary>
     public string? Problem { get; init; }
 }
 
-/// <summary>Changes that have come together, and the version to go on from once you have handled them.</summary>
+/// <summary>A batch of changes. After you have handled them, store the version, and pass it to <c>ChangesSinceAsync</c> to resume.</summary>
 public sealed record ChangeBatch<TChange>(IReadOnlyList<TChange> Changes, string Version);
 
-/// <summary>A property about which people who wrote at the same time disagree.</summary>
+/// <summary>A conflict between concurrent writes to one property of an item.</summary>
 /// <param name="Key">The item's key.</param>
-/// <param name="Property">The property; empty where one has removed the item and another has changed it, or two have added one under the key.</param>
-/// <param name="Under">The conflict of the record: who wrote what.</param>
+/// <param name="Property">
+/// The name of the property. It is empty if one user removed the item while another changed it, or if two users added an item under the same key.
+/// </param>
+/// <param name="Under">The conflict in the underlying record, which lists the competing values and their writers.</param>
 public sealed record ItemConflict(string Key, string Property, Model.Types.Conflict Under);

@@ -12,7 +12,9 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 internal static class InitializerDefaults
 {
-    /// <summary>Metadata for reading a type. It lacks the constructor's parameters and their attributes, so use it for nothing else.</summary>
+    /// <summary>
+    /// Returns the metadata for deserializing a type. It lacks the constructor's parameters and their attributes, so use it for nothing else.
+    /// </summary>
     public static JsonTypeInfo<T> ForReading<T>(JsonTypeInfo<T> type)
     {
         if (!IsNeeded(type, [])) return type;

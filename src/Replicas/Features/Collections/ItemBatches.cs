@@ -4,8 +4,10 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Items as parts that each fit into one operation: as many together as it may have room for, and one that is too large for it in several.</summary>
-/// <remarks>Only the record knows how many fields they take: where it says <see cref="MapMessages.TooMuch"/>, fewer items do.</remarks>
+/// <summary>Groups items into batches that each fit into one operation. An item that is too large for one operation is split over several.</summary>
+/// <remarks>
+/// Only the record knows how many fields a batch needs. If it refuses a batch with <see cref="MapMessages.TooMuch"/>, the caller retries with fewer items.
+/// </remarks>
 internal static class ItemBatches
 {
     public static IEnumerable<IReadOnlyList<StoredItem>> Of(IEnumerable<StoredItem> items)
@@ -37,7 +39,7 @@ internal static class ItemBatches
             {
                 yield return (item.With(Literal.Map.FromPairs([.. part])), bytes);
                 part.Clear();
-                item = new(item.Key, item.Itself, item.Properties);   // its additions are in the first part alone
+                item = new(item.Key, item.Itself, item.Properties);   // Only the first part carries the item's additions.
                 bytes = name + SizeOf(item.Itself!);
             }
             part.Add(property);
@@ -48,7 +50,8 @@ internal static class ItemBatches
 
     private static int SizeOf(Literal value) => value is Literal.Boolean ? 5 : JsonText.Write(value).Length;
 
-    private const int BytesOfUnitMax = 6;   // a control character as an escape
+    private const int BytesOfUnitMax = 6;   // The longest form of a UTF-16 unit is an escaped control character.
     private const int AdditionBytesMax = 2 * ((RecordPayloads.NameUnitsMax * BytesOfUnitMax) + 40);
-    private const int BytesMax = Limits.PayloadBytesMax - (32 << 10);   // the rest is for what is around the fields, and a signature
+    // The remaining 32 KiB are reserved for the rest of the payload and for a signature.
+    private const int BytesMax = Limits.PayloadBytesMax - (32 << 10);
 }

@@ -9,14 +9,14 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Copies the items of a map, list or log into another one, and skips those that an earlier run has copied.</summary>
-/// <remarks>The key tells that of a map's item. Items of logs and sequences have no key, so the nonce of each copy names its original.</remarks>
+/// <summary>Copies the items of a map, list or log into another one, and skips the items that an earlier run has copied.</summary>
+/// <remarks>A map's item is recognized by its key. Items of logs and sequences have no key, so the nonce of each copy identifies its original.</remarks>
 internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string typeId)
 {
     private readonly HashSet<string> _copied = new(StringComparer.Ordinal);
 
-    /// <summary>Checks that the items fit, and finds those that are copied already.</summary>
-    /// <exception cref="HhsException">They do not fit, or this device cannot read one of the two objects.</exception>
+    /// <summary>Checks that the items can be copied into the target, and finds the items that are already copied.</summary>
+    /// <exception cref="HhsException">The items cannot be copied, or this device cannot read one of the two objects.</exception>
     public static async Task<ItemCopier> BeginAsync(string name, ObjectHandle from, ObjectHandle to, CancellationToken cancel)
     {
         var own = await from.StatusAsync(cancel).ConfigureAwait(false);
@@ -43,8 +43,8 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
         }
     }
 
-    /// <summary>Copies the items that are not copied yet, in their order, behind those that are there.</summary>
-    /// <param name="cancel">Ends it between two writes. A write that was left under way could be doubled by the next run.</param>
+    /// <summary>Copies the remaining items in their order, after the target's existing items.</summary>
+    /// <param name="cancel">Cancels only between two writes, because the next run could duplicate a write that was still in progress.</param>
     public Task CopyAsync(CancellationToken cancel) => typeId == RecordType.Id ? CopyItemsAsync(cancel) : CopyValuesAsync(cancel);
 
     private async Task CopyItemsAsync(CancellationToken cancel)
@@ -70,7 +70,7 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
         var (writes, equal) = (new List<IObjectCommand>(), new Dictionary<Literal, int>());
         foreach (var value in values.Items.ToArray())
         {
-            int number = equal[value] = equal.GetValueOrDefault(value) + 1;   // equal items are told apart by counting
+            int number = equal[value] = equal.GetValueOrDefault(value) + 1;   // Equal items are distinguished by counting their occurrences.
             string nonce = CanonicalJson.Hash(new Literal.Array(from.Id.ToString(), value, number)).ToString()[..NonceLength];
             IObjectCommand add = typeId == LogType.Id ? new LogMessages.Append(value) : new ObjectMessages.Do("insert", -1, value);
             if (_copied.Add(nonce)) writes.Add(new ObjectMessages.Marked(nonce, add));
@@ -86,5 +86,5 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
         map.AskAsync<IReadOnlyList<StoredItem>>(query, null, cancel);
 
     private const int ItemsAtOnce = 256;
-    private const int NonceLength = 20;   // 120 bits
+    private const int NonceLength = 20;   // 20 characters of Base64 are 120 bits.
 }

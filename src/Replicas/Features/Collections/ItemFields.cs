@@ -5,19 +5,19 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Reads and writes an item, whose properties are stored in two places: see <see cref="ItemLayout"/>.</summary>
-/// <remarks>An item that is added again is written as a change of the removed one. So it merges with concurrent changes property by property.</remarks>
+/// <summary>Reads and writes one item in the fields of a record. Its properties are stored in two places: see <see cref="ItemLayout"/>.</summary>
+/// <remarks>Adding a removed item again is written as a change of that item, so it merges with concurrent changes property by property.</remarks>
 internal readonly struct ItemFields
 {
     private readonly Func<string, IReadOnlyList<ConflictCandidate>> _candidatesOf;
     private readonly string _key;
     private readonly IEnumerable<string> _changed;
-    private readonly Literal? _added;   // also of a removed item, where its history is at hand
+    private readonly Literal? _added;   // The value with which the item was added. It is also set for a removed item, if the history is available.
 
-    /// <param name="candidatesOf">What the record says of a field.</param>
+    /// <param name="candidatesOf">Returns the current values of a record field.</param>
     /// <param name="key">The item's key.</param>
-    /// <param name="changed">Properties that may have fields.</param>
-    /// <param name="history">The record, if a removed item is to be looked up.</param>
+    /// <param name="changed">The properties that may have fields of their own.</param>
+    /// <param name="history">The view in which to find the last value of a removed item, or null to skip that.</param>
     public ItemFields(Func<string, IReadOnlyList<ConflictCandidate>> candidatesOf, string key, IEnumerable<string> changed, RecordView? history = null)
     {
         var own = candidatesOf(StoredItem.Field(key, ""));
@@ -27,22 +27,22 @@ internal readonly struct ItemFields
         else if (WasThere) _added = history?.LastValue(StoredItem.Field(key, ""));
     }
 
-    /// <summary>An item of a map at a version.</summary>
+    /// <summary>Returns the fields of a map's item at the version of a view.</summary>
     public static ItemFields Of(ReplicatedRecord record, RecordView view, string key) => new(view.Summed, key, MapItems.Latest(record).ChangedOf(key), view);
 
     /// <inheritdoc cref="StoredItem.Itself"/>
     public Literal? Itself { get; }
 
-    /// <summary>Whether its key may have been used. A snapshot has no removals, so a part cannot rule that out.</summary>
+    /// <summary>True if the key may have been used before. It is always true in a partial copy, because a snapshot contains no removals.</summary>
     public bool WasThere { get; }
 
-    /// <summary>The names of the properties that it may have. Those of a removed item show again, unless the new one overwrites them.</summary>
+    /// <summary>The names of all properties that the item may have. A removed item's properties reappear unless the new item overwrites them.</summary>
     public IEnumerable<string> Names => (_added as Literal.Map ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key).Union(_changed);
 
-    /// <summary>The item; null where it is not there.</summary>
+    /// <summary>Returns the item, or null if it does not exist.</summary>
     public StoredItem? Read() => Itself is null ? null : new(_key, Itself, Literal.Map.FromPairs([.. Names.Select(PropertyOf).Where(StoredItem.IsPresent)]));
 
-    /// <summary>Whether it is as somebody has seen it, in the properties that are to be written.</summary>
+    /// <summary>Returns true if the properties that are about to be written still have the values that the writer has read.</summary>
     public bool Is(StoredItem seen, StoredItem written)
     {
         if (!seen.Itself!.Equals(Itself)) return false;
@@ -52,19 +52,22 @@ internal readonly struct ItemFields
         return true;
     }
 
-    /// <summary>Refuses an item that is itself an attachment. Its fields would merge one by one, and nothing would name the file any more.</summary>
-    /// <exception cref="ArgumentException">It is one.</exception>
+    /// <summary>Refuses an item that is itself an attachment, because its fields would merge separately and no longer refer to the file.</summary>
+    /// <exception cref="ArgumentException">The item is an attachment.</exception>
     public static void RequireNoAttachment(StoredItem item)
     {
         if (!Attachment.TryRead(item.Properties, out _)) return;
         throw new ArgumentException("an attachment cannot be a whole item of a map or list: make it a property of the item, such as 'photo'");
     }
 
-    /// <summary>Adds the fields that make the item another one; answers whether it was not there, or was another value.</summary>
-    /// <remarks>The first field is that of the item itself, also where it stays the same: whoever removes the item at the same time does not win.</remarks>
-    /// <param name="item">The other one.</param>
-    /// <param name="fields">The fields.</param>
-    /// <param name="room">How much of a new item the first one may hold. It is said again with each change, so what is long gets a field of its own.</param>
+    /// <summary>Appends the fields that turn the stored item into the given item.</summary>
+    /// <remarks>The first field is always the item's own field, even if it is unchanged, so that a concurrent removal does not win.</remarks>
+    /// <param name="item">The wanted state of the item.</param>
+    /// <param name="fields">The fields of the operation, to which this method appends.</param>
+    /// <param name="room">
+    /// About how many characters of a new item its own field may hold. Every change repeats that field, so long properties get separate fields.
+    /// </param>
+    /// <returns>True if the item did not exist, or was a different plain value.</returns>
     public bool Write(StoredItem item, List<(string, Literal)> fields, int room = 1024)
     {
         bool isKept = _added is not null && ItemLayout.Itself(_added).Equals(item.Itself), isThere = isKept && Itself is not null;
@@ -72,7 +75,7 @@ internal readonly struct ItemFields
         var (first, added) = (fields.Count, new List<KeyValuePair<string, Literal>>());
         foreach (var (name, value) in item.Properties.Entries)
         {
-            // A field that an earlier item has left is written in any case, which settles its conflict.
+            // A field that remains from an earlier item under this key is always written, which resolves any conflict in the field.
             string field = StoredItem.Field(_key, name);
             bool isLeft = !isThere && _candidatesOf(field).Count > 0;
             if (!isLeft && value.Equals(isKept ? ValueOf(name) : ItemJson.Absent)) continue;
@@ -83,10 +86,10 @@ internal readonly struct ItemFields
         return !isThere;
     }
 
-    /// <summary>The value of a property; <see cref="ItemJson.Absent"/> for none.</summary>
+    /// <summary>Returns the value of a property, or <see cref="ItemJson.Absent"/> if the item lacks the property.</summary>
     public Literal ValueOf(string name) => ItemLayout.ValueOf(_added, name, _candidatesOf(StoredItem.Field(_key, name)));
 
-    /// <summary>The name under which it has a property, in whichever case; the name itself if it has none.</summary>
+    /// <summary>Returns the name under which a property is stored, ignoring case. Returns the given name if the item lacks the property.</summary>
     public string SpellingOf(string name)
     {
         if (Has(name)) return name;

@@ -5,16 +5,18 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Saving a form: it is compared with the item as it was at the form's version, and only the difference is written.</summary>
-/// <remarks>The caller compares, since only it knows the type: a property that the old item lacks is no edit. Source: docs/forms.md.</remarks>
+/// <summary>Saves forms. A form is compared with the item as it was at the form's version, and only the difference is written.</summary>
+/// <remarks>
+/// The caller compares, because only the caller knows the type: a default for a property that the old item lacks is not an edit. Source: docs/forms.md.
+/// </remarks>
 internal static class ItemForms
 {
-    /// <summary>Saves a form that has no type. A property that it lacks is removed.</summary>
-    /// <returns>The item as it is then, with its version; null if somebody has removed it right afterwards.</returns>
+    /// <summary>Saves an untyped form. A property that the form lacks is removed.</summary>
+    /// <returns>The saved item with its version, or null if the item was removed right afterwards.</returns>
     public static Task<StoredItem?> SaveAsync(ObjectHandle record, StoredItem form, string version, CancellationToken cancel = default) =>
         SaveAsync(record, form.Key, version, opened => Edits(opened, form, null).InOwnSpelling(opened), cancel);
 
-    /// <summary>The same for a caller that makes the edits of the item as it was opened.</summary>
+    /// <summary>Saves a form whose edits the caller computes from the item as it was when the form was opened.</summary>
     public static async Task<StoredItem?> SaveAsync(
         ObjectHandle record, string key, string version, Func<StoredItem, StoredItem> editsOf, CancellationToken cancel)
     {
@@ -26,10 +28,10 @@ internal static class ItemForms
         return await record.AskAsync<IReadOnlyList<StoredItem>>(get, null, cancel).ConfigureAwait(false) is [var saved] ? saved : null;
     }
 
-    /// <summary>The form with only the properties in which it differs from the item that was opened.</summary>
-    /// <param name="opened">The item.</param>
-    /// <param name="form">The form.</param>
-    /// <param name="pattern">The form's pattern for <see cref="EqualValues"/>: a browser sends 1.10 back as 1.1, and that is no edit.</param>
+    /// <summary>Returns the form with only the properties in which it differs from the opened item.</summary>
+    /// <param name="opened">The item as it was when the form was opened.</param>
+    /// <param name="form">The submitted form.</param>
+    /// <param name="pattern">The form's pattern for <see cref="EqualValues"/>. A browser sends 1.10 back as 1.1, which is not an edit.</param>
     public static StoredItem Edits(StoredItem opened, StoredItem form, Literal.Map? pattern)
     {
         var (before, after) = (opened.Properties, form.Properties);

@@ -8,16 +8,17 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>JSON of an app's items as literals that read back as the same JSON.</summary>
+/// <summary>Converts between the JSON of an app's items and literals, so that the JSON reads back unchanged.</summary>
 /// <remarks>
-/// Literals have no null, and their numbers are doubles. So null is the map <c>{"null": true}</c>, and a number that a double would write
-/// otherwise (an id of 64 bits, the price 1.10) is a text, which properties of every type of number are read from, too.
+/// Literals have no null, and their numbers are doubles. So null is stored as the map <c>{"null": true}</c>.
+/// A number that a double would spell differently, such as a 64-bit id or the price 1.10, is stored as a string. Numeric properties also read such strings.
 /// </remarks>
 internal static class ItemJson
 {
+    /// <summary>Converts JSON to a literal.</summary>
     /// <param name="value">The JSON.</param>
-    /// <param name="path">What it is called in messages.</param>
-    /// <exception cref="HhsException">A part cannot be kept as it is; the message names it.</exception>
+    /// <param name="path">The name of the value in error messages.</param>
+    /// <exception cref="HhsException">A part of the value cannot be stored without loss. The message names that part.</exception>
     public static Literal Read(JsonElement value, string path) => value.ValueKind switch
     {
         JsonValueKind.True => true,
@@ -29,13 +30,13 @@ internal static class ItemJson
         _ => Null,
     };
 
-    /// <summary>Writes the JSON that a literal was made of.</summary>
+    /// <summary>Writes the JSON from which a literal was made.</summary>
     public static void Write(Utf8JsonWriter json, Literal value) => json.WriteRawValue(Write(JsonText.Write(value)), skipInputValidation: true);
 
-    /// <summary>The same from the literal's text.</summary>
+    /// <summary>Returns the JSON from which a literal was made, given the literal's UTF-8 text.</summary>
     public static ReadOnlySpan<byte> Write(ReadOnlySpan<byte> literal)
     {
-        // In a text its quotes would be escaped.
+        // These bytes cannot occur inside a string, because the quotes would be escaped there.
         var standsForNull = """{"null":true}"""u8;
         int at = literal.IndexOf(standsForNull);
         if (at < 0) return literal;
@@ -50,15 +51,15 @@ internal static class ItemJson
         return json.WrittenSpan;
     }
 
-    /// <summary>What stands for null.</summary>
+    /// <summary>The literal that represents JSON null.</summary>
     public static readonly Literal Null = Literal.Map.Of(("null", true));
 
-    /// <summary>What stands in a property that an item had and has no more: an operation cannot write some fields and remove others.</summary>
+    /// <summary>The value that marks a removed property. It is needed because one operation cannot both write and remove fields.</summary>
     public static readonly Literal Absent = ItemLayout.Absent;
 
     private static Literal Number(string text)
     {
-        // What has an exponent was written by a double, and is one again.
+        // A number with an exponent was written from a double, so it is stored as a double.
         double number = double.Parse(text, CultureInfo.InvariantCulture);
         if (!double.IsFinite(number)) return text;
         bool isKeptExactly = text.AsSpan().ContainsAny('e', 'E') || new Literal.Number(number).ToString() == text;

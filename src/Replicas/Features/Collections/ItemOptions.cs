@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Options by which System.Text.Json writes and reads items. A source generator and reflection give the same JSON.</summary>
+/// <summary>The System.Text.Json options for items. Source-generated metadata and reflection produce the same JSON.</summary>
 internal static class ItemOptions
 {
     private static JsonSerializerOptions ByReflection => field ??= Lenient(new() { TypeInfoResolver = Reflected });
@@ -20,8 +20,8 @@ internal static class ItemOptions
     private static DefaultJsonTypeInfoResolver Reflected =>
         RuntimeFeature.IsDynamicCodeSupported ? new() : throw new NotSupportedException("an app that is compiled ahead needs a JsonSerializerContext");
 
-    /// <summary>What is known of a type, by its app's own options with what items need, or by reflection.</summary>
-    /// <remarks>Names that differ in case alone are one property, unless there are types that have two such properties themselves.</remarks>
+    /// <summary>Returns the JSON metadata of an item type, based on the app's own options if given, and otherwise on reflection.</summary>
+    /// <remarks>Property names are case-insensitive, unless the type or a type inside it has two properties that differ only in case.</remarks>
     public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T>? known)
     {
         var exact = known is null
@@ -32,7 +32,7 @@ internal static class ItemOptions
         return (JsonTypeInfo<T>)type;
     }
 
-    /// <summary>The same type with the names that JavaScript gives to properties, unless the app's options have a naming policy.</summary>
+    /// <summary>Returns the JSON metadata of a type with camelCase property names, unless the app's options have their own naming policy.</summary>
     public static JsonTypeInfo<T> ForWeb<T>(JsonTypeInfo<T>? known)
     {
         if (known is null) return (JsonTypeInfo<T>)ByReflectionForWeb.GetTypeInfo(typeof(T));
@@ -41,12 +41,12 @@ internal static class ItemOptions
         return (JsonTypeInfo<T>)web.GetTypeInfo(typeof(T));
     }
 
-    /// <summary>Whether a property has an attribute. In the parentheses of a record an attribute is the parameter's.</summary>
+    /// <summary>Returns true if a property has an attribute. In a positional record, the attribute is on the constructor's parameter.</summary>
     public static bool Has<TAttribute>(this JsonPropertyInfo property) where TAttribute : Attribute =>
         property.AttributeProvider?.IsDefined(typeof(TAttribute), true) == true
         || property.AssociatedParameter?.AttributeProvider?.IsDefined(typeof(TAttribute), true) == true;
 
-    /// <summary>The options that write a property's value: with its own converter first, if it has one.</summary>
+    /// <summary>Returns the options that serialize a property's value. The property's own converter, if any, comes first.</summary>
     public static JsonSerializerOptions ForValueOf(JsonPropertyInfo property)
     {
         if (property.CustomConverter is not { } its) return property.Options;
@@ -59,11 +59,11 @@ internal static class ItemOptions
         && (type.Properties.DistinctBy(property => property.Name, StringComparer.OrdinalIgnoreCase).Count() < type.Properties.Count
             || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var its) && HasTwins(its, seen)));
 
-    /// <summary>The types of a type's elements and properties, and those that are derived from it.</summary>
+    /// <summary>Returns the types of a type's elements and properties, and its derived types.</summary>
     public static IEnumerable<Type> TypesIn(JsonTypeInfo type) =>
         [.. ValuesIn(type), .. type.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? []];
 
-    /// <summary>The types of a type's elements and properties.</summary>
+    /// <summary>Returns the types of a type's elements and properties.</summary>
     public static IEnumerable<Type> ValuesIn(JsonTypeInfo type) =>
     [
         .. type.ElementType is { } element ? [element] : Type.EmptyTypes,
@@ -77,8 +77,8 @@ internal static class ItemOptions
     {
         options.Converters.Add(new JsonStringEnumConverter());
         options.Converters.Add(new WholeText());
-        options.AllowOutOfOrderMetadataProperties = true;   // literals have their keys in ordinal order
-        options.AllowDuplicateProperties = true;            // in two spellings, of which the last one counts
+        options.AllowOutOfOrderMetadataProperties = true;   // Literals sort their keys ordinally, so a type discriminator need not come first.
+        options.AllowDuplicateProperties = true;            // A property can be stored in two spellings, and the last one wins.
         options.PropertyNameCaseInsensitive = false;
         options.IncludeFields = true;
         options.NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals;
@@ -88,7 +88,7 @@ internal static class ItemOptions
         return options;
     }
 
-    // Another version of the app may have written less or more.
+    // Ignores missing and unknown properties, because another version of the app may have written the item.
     private static void TakeWhatIsThere(JsonTypeInfo type)
     {
         if (type.Kind != JsonTypeInfoKind.Object) return;
@@ -96,12 +96,12 @@ internal static class ItemOptions
         foreach (var property in type.Properties)
         {
             property.IsRequired = false;
-            // A list that cannot be set is filled; one that can begins anew.
+            // A collection without a setter is populated. A collection with a setter is replaced.
             if (property.Set is not null) property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
         }
     }
 
-    /// <summary>Refuses half a character, for which System.Text.Json writes a replacement without a word.</summary>
+    /// <summary>Refuses a string with a lone surrogate, which System.Text.Json would silently replace.</summary>
     private sealed class WholeText : JsonConverter<string>
     {
         public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString();

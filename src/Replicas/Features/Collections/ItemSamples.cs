@@ -5,13 +5,15 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Made-up items, numbered from 0 to <see cref="Last"/>, that show how a type reads what is stored. Number 0 has no properties.</summary>
+/// <summary>
+/// Synthetic items that reveal how a type deserializes stored values. They are numbered from 0 to <see cref="Last"/>, and sample 0 is empty.
+/// </summary>
 internal static class ItemSamples
 {
-    /// <summary>The values of an enum. An app that is compiled ahead may lack the code for an array of them.</summary>
+    /// <summary>Returns the values of an enum. They are boxed, because a NativeAOT app may lack the code for an array of the enum.</summary>
     public static object[] ValuesOf(Type type) => [.. Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(number => Enum.ToObject(type, number))];
 
-    /// <summary>The stored form of a record, without one of its properties.</summary>
+    /// <summary>Returns the stored form of a sample object, without the property that <paramref name="without"/> names.</summary>
     public static Literal.Map RecordOf(JsonTypeInfo type, int sample, string? without, int depth = 0)
     {
         var map = Literal.Map.Empty;
@@ -25,7 +27,8 @@ internal static class ItemSamples
         return map;
     }
 
-    /// <summary>A value of a type that indexes know; null for another. The first is ordinary; constructors like to trim, round or clamp the others.</summary>
+    /// <summary>Returns a sample value of a type, or null if indexes do not support the type.</summary>
+    /// <remarks>Sample 1 is an ordinary value. The others are values that constructors often trim, round or clamp.</remarks>
     public static object? ValueOf(Type type, int sample)
     {
         type = QueryExpressions.Bare(type);
@@ -47,7 +50,7 @@ internal static class ItemSamples
         };
     }
 
-    /// <summary>The stored form of a property's value; null if the app's converter does not take it.</summary>
+    /// <summary>Returns the stored form of a property's value, or null if the app's converter rejects the value.</summary>
     public static Literal? Stored(JsonPropertyInfo property, object value) => Stored(property.PropertyType, ItemOptions.ForValueOf(property), value);
 
     private static Literal? NestedOf(Type type, JsonSerializerOptions options, int sample, int depth)

@@ -8,28 +8,28 @@ namespace Hhs.Actors.Collections;
 /// <summary>Properties of a type that are marked with <see cref="CounterAttribute"/>.</summary>
 internal sealed partial class ItemSerializer<T>
 {
-    /// <summary>The names that the counters have in JSON.</summary>
-    /// <exception cref="HhsException">A marked property cannot add up; the message names it.</exception>
+    /// <summary>The JSON names of the counter properties.</summary>
+    /// <exception cref="HhsException">A marked property cannot be a counter. The message names the property.</exception>
     public IReadOnlySet<string> Counters => field ??= FindCounters();
 
-    /// <summary>Answers itself, so that a map is refused when it is opened.</summary>
-    /// <exception cref="HhsException">As for <see cref="Counters"/>.</exception>
+    /// <summary>Validates the counters and returns this serializer, so that a map with an invalid counter is refused when it is opened.</summary>
+    /// <exception cref="HhsException">A marked property cannot be a counter.</exception>
     public ItemSerializer<T> WithUsableCounters()
     {
         _ = Counters;
         return this;
     }
 
-    /// <summary>Refuses a type with counters, where nothing adds up.</summary>
-    /// <param name="instead">The end of the sentence "Product.Stock is a [Counter], which".</param>
+    /// <summary>Throws if the type has counters. Collections that cannot sum additions call this.</summary>
+    /// <param name="instead">The end of the error message "Product.Stock is a [Counter], which".</param>
     public void RefuseCounters(string instead)
     {
         if (Counters.FirstOrDefault() is { } name) throw NoCounter(typeof(T), name, instead);
     }
 
-    /// <summary>A change of an item in which those of its counters are additions. From null and to null they stay counts.</summary>
-    /// <param name="seen">The item as it is stored.</param>
-    /// <param name="before">The same as the type reads it.</param>
+    /// <summary>Returns an item's change with the changed counters turned into additions. A change from or to null still sets the value.</summary>
+    /// <param name="seen">The stored item.</param>
+    /// <param name="before">The stored item after a round trip through the type.</param>
     /// <param name="written">The properties that have changed.</param>
     public StoredItem WithAdditions(StoredItem seen, StoredItem before, StoredItem written)
     {
@@ -39,18 +39,19 @@ internal sealed partial class ItemSerializer<T>
             var had = seen.Properties;
             string[] stored = StoredNamesOf(name, had);
             string? shown = stored.FirstOrDefault(each => ItemNumber.TryRead(had[each], out decimal number) && number == was);
-            if (shown is null && stored.Length > 0) continue;   // the type has made another number of what is stored
+            // If the type has turned the stored value into a different number, the change sets the number instead of adding.
+            if (shown is null && stored.Length > 0) continue;
             written = written.With(written.Properties.Without(name)).Adding(shown ?? name, now - was, start: was);
         }
         return UnderStoredNames(seen, written);
     }
 
-    /// <summary>Whether an item can have a counter under a former name.</summary>
+    /// <summary>True if an item can have a counter that is stored under a former name.</summary>
     public bool HasRenamedCounters => Counters.Any(name => _formerNames.GetValueOrDefault(name) is [_, ..]);
 
-    /// <summary>A change of an item in which each count has the name that its counter is stored under.</summary>
-    /// <param name="seen">The item as it is stored; null if there is none.</param>
-    /// <param name="written">The properties to be written.</param>
+    /// <summary>Returns an item's change in which each counter that is set has the name under which it is already stored.</summary>
+    /// <param name="seen">The stored item, or null if there is none.</param>
+    /// <param name="written">The properties to write.</param>
     public StoredItem UnderStoredNames(StoredItem? seen, StoredItem written)
     {
         foreach (string name in Counters)
@@ -61,8 +62,8 @@ internal sealed partial class ItemSerializer<T>
         return written;
     }
 
-    /// <summary>Answers an item whose counters are within the limits.</summary>
-    /// <exception cref="HhsException">One is not.</exception>
+    /// <summary>Checks that an item's counters are within the limits, and returns the item.</summary>
+    /// <exception cref="HhsException">A counter has too many digits, or its key and name are too long.</exception>
     public StoredItem WithCheckedCounters(StoredItem item)
     {
         foreach (string name in Counters)
@@ -75,7 +76,8 @@ internal sealed partial class ItemSerializer<T>
         return item;
     }
 
-    // A counter keeps its former name, or counts and additions from before and after the renaming would not meet. Another property may have that name now.
+    // A renamed counter stays under its former name, or else the writes from before and after the renaming would not add up.
+    // A former name is skipped if another property has it now.
     private string[] StoredNamesOf(string name, Literal.Map had) =>
         [.. _formerNames.GetValueOrDefault(name, []).Except(Names).Prepend(name).SelectMany(each => SpellingsOf(each, had))];
 
@@ -88,7 +90,7 @@ internal sealed partial class ItemSerializer<T>
         var names = _type.Properties.Where(ItemOptions.Has<CounterAttribute>).Select(property => property.Name).ToHashSet(StringComparer.Ordinal);
         foreach (string name in names)
         {
-            // A sum of doubles depends on their order. A sum below 0 would make an item with an unsigned number unreadable.
+            // A sum of doubles depends on the order of the additions. A negative sum would make an item with an unsigned number unreadable.
             if (TypeOf(name) is var type && type != typeof(int) && type != typeof(long) && type != typeof(decimal))
                 throw NoCounter(typeof(T), name, "must be an int, long or decimal without a converter");
             if (_derived.Contains(name)) throw NoCounter(typeof(T), name, "must be a property that can be set");

@@ -7,7 +7,7 @@ internal sealed partial class ItemSerializer<T>
 {
     private readonly ConcurrentDictionary<string, QueryProperty?> _queried = new(StringComparer.Ordinal);
 
-    /// <summary>The property that some members lead to, from the item on; null if no index can sort by it.</summary>
+    /// <summary>Returns the property at the end of a member path that starts at the item, or null if no index can sort by that property.</summary>
     public QueryProperty? Queried(IReadOnlyList<MemberInfo> members)
     {
         string way = "";

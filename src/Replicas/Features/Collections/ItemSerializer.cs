@@ -9,18 +9,19 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Values of an app's type as literals, by System.Text.Json.</summary>
+/// <summary>Converts values of an app's type to literals and stored items, and back, with System.Text.Json.</summary>
 /// <remarks>
-/// An item that an earlier version of the app wrote may lack properties, and has those that are gone since: neither is an error. Names of enum
-/// members are kept, not their numbers. A value that does not read back as it was written is refused, by the name of the property.
+/// An item from another version of the app may have missing or unknown properties, and neither is an error. Enums are stored by name.
+/// A value that does not read back as it was written is refused, and the error names the property.
 /// </remarks>
 internal sealed partial class ItemSerializer<T> where T : notnull
 {
     private readonly JsonTypeInfo<T> _type;
     private readonly Dictionary<string, IReadOnlyList<string>> _formerNames = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _derived = new(StringComparer.Ordinal);   // can only be read: worked out from the others
+    // The properties that are not stored: computed properties and the version.
+    private readonly HashSet<string> _derived = new(StringComparer.Ordinal);
 
-    /// <param name="known">What a source generator has made for the type; null to look at it by reflection.</param>
+    /// <param name="known">The source-generated metadata of the type, or null to use reflection.</param>
     public ItemSerializer(JsonTypeInfo<T>? known = null)
     {
         _type = ItemOptions.Of(known);
@@ -28,7 +29,7 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         if (_version is not null) _derived.Add(_version.Name);
         foreach (var property in _type.Properties)
         {
-            // In the parentheses of a record an attribute is the parameter's.
+            // In a positional record, the attribute is on the constructor's parameter.
             foreach (var at in (ReadOnlySpan<ICustomAttributeProvider?>)[property.AttributeProvider, property.AssociatedParameter?.AttributeProvider])
             {
                 if (at?.GetCustomAttributes(typeof(FormerNamesAttribute), true) is not [FormerNamesAttribute former, ..]) continue;
@@ -41,13 +42,13 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         }
     }
 
-    /// <summary>Where values of the type, or of its properties, have several spellings.</summary>
+    /// <summary>Finds the decimals and timestamps in a value, which can be equal although their JSON differs.</summary>
     public ValuePatterns Patterns => field ??= new(_type.Options);
 
-    /// <summary>The names that the type's properties have in JSON.</summary>
+    /// <summary>The JSON names of the type's properties, without the version property.</summary>
     public IEnumerable<string> Names => _type.Properties.Select(p => p.Name).Where(name => name != VersionName);
 
-    /// <summary>The type of a property, without that it may be null; null where a converter decides what its JSON is, or there is no such property.</summary>
+    /// <summary>Returns the non-nullable type of a property. Returns null if there is no such property, or if it has its own converter.</summary>
     public Type? TypeOf(string property)
     {
         var type = _type.Kind == JsonTypeInfoKind.Dictionary
@@ -56,13 +57,15 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         return type is null ? null : Nullable.GetUnderlyingType(type) ?? type;
     }
 
-    /// <summary>Whether an item is all that it names, as a dictionary is; a property that a type does not have is left as it is.</summary>
+    /// <summary>
+    /// True if a write replaces all properties of an item, as for a dictionary. A class leaves the properties that it does not know unchanged.
+    /// </summary>
     public bool IsWhole => _type.Kind != JsonTypeInfoKind.Object;
 
-    /// <summary>Whether two names that differ in case alone are two properties: to a dictionary, and to a type that has two such.</summary>
+    /// <summary>True if property names are case-sensitive, as in a dictionary, or in a type with two properties that differ only in case.</summary>
     public bool TellsCaseApart => IsWhole || !_type.Options.PropertyNameCaseInsensitive;
 
-    /// <summary>A value as one literal.</summary>
+    /// <summary>Serializes a value as one literal, and checks its size and that it reads back unchanged.</summary>
     public Literal Write(T value)
     {
         ArgumentNullException.ThrowIfNull(value);
@@ -71,7 +74,7 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         return PayloadValue.IsSmall(written) ? written : throw ItemJson.Refused(typeof(T).Name, TooLong);
     }
 
-    /// <summary>A value as the app sees it, with what it works out; to be shown, and not stored.</summary>
+    /// <summary>Serializes a value with its computed properties and without checks. Use the result for display, and do not store it.</summary>
     public Literal ToLiteral(T value)
     {
         try
@@ -85,11 +88,11 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         }
     }
 
-    /// <summary>A value as an item of a map: an object by its properties, anything else whole.</summary>
-    /// <exception cref="HhsException">It cannot be kept as it is; the message names the property, or the key.</exception>
+    /// <summary>Serializes a value as an item of a map. An object is split into its properties, and any other value is stored whole.</summary>
+    /// <exception cref="HhsException">The value cannot be stored without loss. The message names the property or the key.</exception>
     public StoredItem Write(string key, T value) => WithCheckedCounters(WriteAnyNumbers(key, value));
 
-    /// <summary>The same, whatever its counters hold: a peer may have written a number beyond their limits.</summary>
+    /// <summary>Serializes a map item without checking the limits of its counters, because a peer may have written a number beyond them.</summary>
     public StoredItem WriteAnyNumbers(string key, T value)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -104,18 +107,18 @@ internal sealed partial class ItemSerializer<T> where T : notnull
             Check(key, name, literal, again);
             if (!_derived.Contains(name)) properties.Add(new(name, literal));
         }
-        // What the type's options leave out, such as a null, is not what was there before.
+        // A property that the JSON options omit, such as a null, is marked absent, so that its old value does not remain.
         foreach (var property in StoredProperties)
             if (!map.Has(property.Name)) properties.Add(new(property.Name, ItemJson.Absent));
         return new(key, true, Literal.Map.FromPairs([.. properties]));
     }
 
-    /// <summary>A value that one literal was made of.</summary>
-    /// <exception cref="HhsException">It is none.</exception>
+    /// <summary>Deserializes a value from one literal.</summary>
+    /// <exception cref="HhsException">The literal cannot be read as the type.</exception>
     public T Read(Literal literal) => Read("a value", literal);
 
-    /// <summary>An item of a map.</summary>
-    /// <exception cref="HhsException">It cannot be read as one; the message says which it is, and why.</exception>
+    /// <summary>Deserializes an item of a map.</summary>
+    /// <exception cref="HhsException">The item cannot be read as the type. The message has the key and the reason.</exception>
     public T Read(StoredItem item)
     {
         string what = $"item '{item.Key}'";
@@ -125,16 +128,16 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         return Read(what, WithVersion(item.Text, item.Version));
     }
 
-    /// <summary>The same for who goes on with the others.</summary>
+    /// <summary>Deserializes an item of a map. Returns false and the reason instead of throwing.</summary>
     public bool TryRead(StoredItem item, [NotNullWhen(true)] out T? value, out string why) => Try(() => Read(item), out value, out why);
 
-    /// <summary>The same for who goes on with the others.</summary>
+    /// <summary>Deserializes a value from one literal. Returns false and the reason instead of throwing.</summary>
     public bool TryRead(Literal literal, [NotNullWhen(true)] out T? value, out string why) => Try(() => Read(literal), out value, out why);
 
     public T? ReadOrDefault(Literal literal) => TryRead(literal, out var value, out _) ? value : default;
 
-    /// <summary>The names that items have a property under, the present one first, and what makes a literal of its value.</summary>
-    /// <exception cref="ArgumentException">The expression names no property of the type.</exception>
+    /// <summary>Returns the names under which a property may be stored, the current name first, and a function that serializes its values.</summary>
+    /// <exception cref="ArgumentException">The expression does not select a stored property of the type.</exception>
     public (IReadOnlyList<string> Names, Func<TValue, Literal> Write) Property<TValue>(Expression<Func<T, TValue>> property)
     {
         var found = Given.NotNull(property).Body is MemberExpression { Member: var member, Expression: ParameterExpression }
@@ -149,7 +152,9 @@ internal sealed partial class ItemSerializer<T> where T : notnull
             ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(typeof(TValue))), $"{typeof(T).Name}.{found.Name}");
     }
 
-    /// <summary>The pattern of a property's value, see <see cref="ValuePatterns"/>; null where the property has a converter of its own.</summary>
+    /// <summary>
+    /// Returns the pattern of a property's value (see <see cref="ValuePatterns"/>), or null if it has none or the property has its own converter.
+    /// </summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
 
     private JsonTypeInfo<T> TypeForReading => field ??= InitializerDefaults.ForReading(_type);
@@ -173,7 +178,7 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         {
             return JsonSerializer.Deserialize(ItemJson.Write(stored), TypeForReading) ?? throw new JsonException("it is null");
         }
-        // Whatever the type's own code makes of what somebody else wrote.
+        // The type's own code can throw any exception on data that another program wrote.
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             string where = failure is JsonException { Path: ['$', '.', .. var path] } ? path : "";
@@ -183,16 +188,17 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         }
     }
 
-    // .NET names the type of the item, and not the value.
+    // Builds an error text with the offending value, because the message of System.Text.Json names only the item's type.
     private string? WhyNot(string property, ReadOnlySpan<byte> stored)
     {
         if (TypeOf(property) is not { } type) return null;
-        var item = JsonElement.Parse(ItemJson.Write(stored));   // it may have the version twice, on which a JsonObject throws
+        // JsonObject would throw here, because the text may contain the version property twice.
+        var item = JsonElement.Parse(ItemJson.Write(stored));
         if (item.ValueKind != JsonValueKind.Object || !item.TryGetProperty(property, out var value)) return null;
         return $"'{Model.Reject.Excerpt(value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText())}' is no {type.Name}";
     }
 
-    // With the present names beside the former ones; null where there is nothing to rename.
+    // Returns the properties with each value also under its current name, or null if there is nothing to rename.
     private Literal.Map? Renamed(Literal.Map properties)
     {
         var renamed = properties;
@@ -206,7 +212,7 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         return renamed == properties ? null : renamed;
     }
 
-    // How a name is spelled there; what is another property's own name is not this one's.
+    // Returns the spelling under which a name is stored, or null. The exact name of another property never counts as a spelling.
     private string? Stored(Literal.Map properties, string name)
     {
         if (properties.Has(name)) return name;

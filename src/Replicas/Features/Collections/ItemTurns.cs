@@ -1,12 +1,12 @@
 namespace Hhs.Actors.Collections;
 
-/// <summary>Runs the changes of each item in the order of their calls, also where nobody awaits one before the next.</summary>
+/// <summary>Runs the changes of each item in call order, even if the caller does not await one call before the next.</summary>
 internal sealed class ItemTurns
 {
-    // The last call for each item that has one pending.
+    // The last pending call of each item, by key.
     private readonly Dictionary<string, Turn> _last = new(StringComparer.Ordinal);
 
-    /// <summary>How many items have a pending call.</summary>
+    /// <summary>The number of items that have a pending call.</summary>
     public int Count
     {
         get
@@ -15,7 +15,7 @@ internal sealed class ItemTurns
         }
     }
 
-    /// <summary>Runs a change that reads the item. It waits until all earlier calls have ended, since reads show only what is stored.</summary>
+    /// <summary>Runs a change that reads the item. It waits until all earlier calls have ended, because reads show only stored data.</summary>
     public async Task<T> ChangeAsync<T>(string key, Func<Task<T>> change, CancellationToken cancel)
     {
         var ended = new TaskCompletionSource();
@@ -31,7 +31,7 @@ internal sealed class ItemTurns
         }
     }
 
-    /// <summary>Runs a put. Earlier puts only have to have begun, so that many share one write to the disk.</summary>
+    /// <summary>Runs a put. Earlier puts only need to have started, so that many puts can share one disk write.</summary>
     public async Task PutAsync(string key, Func<Task> put, CancellationToken cancel)
     {
         var (begun, ended) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -50,7 +50,7 @@ internal sealed class ItemTurns
         }
     }
 
-    // Returns the turn before. A turn includes all earlier ones, because a cancelled call ends before they do.
+    // Queues a call, and returns the tasks of the previous call. Those tasks include all earlier calls, because a cancelled call can end first.
     private Turn Take(string key, Turn own)
     {
         lock (_last)

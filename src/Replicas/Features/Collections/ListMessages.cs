@@ -10,14 +10,14 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands, questions and deltas for a record that is a list: a map with a sequence of its keys nested in the field <c>order</c>.</summary>
+/// <summary>Commands, queries and deltas for a list. A list is a map with a sequence of its keys nested in the field <c>order</c>.</summary>
 /// <remarks>
-/// Items without a place in the order come last, by their keys. Somebody brought those back, or wrote them as items of a map.
+/// Items that are missing from the order come last, sorted by key. A concurrent change has restored such an item, or it was written through the map.
 /// Keys without an item are skipped.
 /// </remarks>
 internal static class ListMessages
 {
-    /// <summary>Makes the order, unless there is one.</summary>
+    /// <summary>Creates the list's order sequence, unless it exists.</summary>
     public sealed record Begin : IObjectCommand
     {
         /// <inheritdoc/>
@@ -28,11 +28,11 @@ internal static class ListMessages
             return new ObjectMessages.Operation(Made).Build(target, at, author, out why);
         }
 
-        // With a nonce that everybody uses: whoever begins the same empty list makes the same entry, and so the same order.
+        // The nonce is fixed, so that peers that start the same empty list create the same entry, and therefore share one order sequence.
         private static readonly Literal.Map Made = RecordPayloads.Add(Order, SequencePayloads.Create(Order)).With(GuardedObject.Nonce, Order);
     }
 
-    /// <summary>Puts keys before the item that has an index; past the end for the end.</summary>
+    /// <summary>Inserts keys before the item at an index. An index past the end appends the keys.</summary>
     public sealed record Insert(int Index, IReadOnlyList<string> Keys) : ObjectCommand<ReplicatedRecord>
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at)
@@ -55,7 +55,7 @@ internal static class ListMessages
         }
     }
 
-    /// <summary>Takes the key of a removed item out of the order.</summary>
+    /// <summary>Removes the key of a removed item from the order.</summary>
     public sealed record Forget(string Key) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -71,20 +71,20 @@ internal static class ListMessages
         }
     }
 
-    /// <summary>Whether the record is a list, and not a map alone; answers <see cref="bool"/>.</summary>
+    /// <summary>Returns a <see cref="bool"/> that is true if the record is a list and not only a map.</summary>
     public sealed record HasOrder : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) =>
-            target.Scope.Held is null && OrderOf(target, at) is not null;   // nested objects are in no part
+            target.Scope.Held is null && OrderOf(target, at) is not null;   // A partial copy contains no nested objects.
     }
 
-    /// <summary>All items in order; answers a list.</summary>
+    /// <summary>Returns a list of all items in order.</summary>
     public sealed record Get : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => (IReadOnlyList<StoredItem>)[.. InOrder(target, at)];
     }
 
-    /// <summary>The items that changed or moved; a list of <see cref="Placed"/> by index, those that are gone first.</summary>
+    /// <summary>Reports the changed and moved items as a list of <see cref="Placed"/>. Removed items come first, and the others follow by index.</summary>
     public sealed record Changes : IObjectDelta
     {
         /// <inheritdoc/>
@@ -98,16 +98,16 @@ internal static class ListMessages
                 .OfType<Literal.String>()
                 .Select(key => key.Value);
             var told = new HashSet<string>(changed.Concat(moved), StringComparer.Ordinal);
-            // An item that has outlived its removal loses its place, and goes to the end.
+            // An item that has survived a concurrent removal loses its place and moves to the end.
             if (splices.Exists(splice => splice.Removed > 0)) told.UnionWith(KeysOf(record, before).Except(KeysOf(record, after)));
             var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => told.Remove(each.Item.Key)).ToList();
-            // A place without an item yet is nothing to tell.
+            // A key whose item has not arrived yet is not reported.
             var gone = changed.Where(told.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));
             return (IReadOnlyList<Placed>)[.. gone, .. placed] is { Count: > 0 } all ? all : null;
         }
     }
 
-    /// <summary>An item and its index; -1 where it is gone.</summary>
+    /// <summary>An item with its index in the list. The index is -1 if the item was removed.</summary>
     public sealed record Placed(StoredItem Item, int Index);
 
     private static IEnumerable<StoredItem> InOrder(ReplicatedRecord record, DagVersion at)
@@ -121,7 +121,7 @@ internal static class ListMessages
     private static IEnumerable<string> KeysOf(ReplicatedRecord record, DagVersion at) =>
         OrderOf(record, at)?.View(at).Items().OfType<Literal.String>().Select(key => key.Value) ?? [];
 
-    // Where in the order an index is, counting items and not keys, and leaving one out.
+    // Converts an item index to a position in the order sequence. It skips keys without an item, and the key in the parameter "without".
     private static int PlaceOf(ReplicatedRecord record, DagVersion at, int index, string? without)
     {
         var view = OrderOf(record, at)!.View(at);
@@ -141,6 +141,6 @@ internal static class ListMessages
 
     private static ReplicatedSequence? OrderOf(ReplicatedRecord record, DagVersion at) => record.View(at).Child(Order) as ReplicatedSequence;
 
-    /// <summary>The field of the keys.</summary>
+    /// <summary>The name of the field that holds the order of the keys.</summary>
     public const string Order = ItemLayout.Order;
 }

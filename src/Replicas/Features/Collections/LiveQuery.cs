@@ -5,21 +5,22 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Live queries: asked again after each change that may concern them, and told if the answer differs.</summary>
-/// <remarks>No answers pile up for a slow reader: the query is asked when the reader wants the next one.</remarks>
+/// <summary>Runs a query again after each change that may affect it, and yields the result if it differs from the previous one.</summary>
+/// <remarks>Results do not pile up for a slow reader, because the query runs only when the reader asks for the next result.</remarks>
 internal static class LiveQuery
 {
-    /// <summary>The answers to a query of a web page.</summary>
+    /// <summary>Streams the results of a web page's query.</summary>
     public static IAsyncEnumerable<IReadOnlyList<StoredItem>> AnswersAsync(ObjectHandle map, QueryMessages.Find find, CancellationToken cancel) => RepeatAsync(
         stop => map.ChangesAsync<object>(new QueryMessages.Concerns(find.Query), Position.Empty, stop),
         async stop => (await map.AskAsync<FoundItems>(find, null, stop).ConfigureAwait(false)).Items,
         AreSame,
         cancel);
 
-    /// <param name="news">Tells once when it has begun to listen, and then after changes.</param>
-    /// <param name="ask">Asks the query; null if there is no answer yet.</param>
-    /// <param name="areSame">Compares two answers.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <summary>Runs a query after each notification, and yields each result that differs from the previous one.</summary>
+    /// <param name="news">Yields once when it has subscribed, and then after changes.</param>
+    /// <param name="ask">Runs the query. It returns null if there is no result yet.</param>
+    /// <param name="areSame">Compares two results.</param>
+    /// <param name="cancel">Ends the stream.</param>
     public static async IAsyncEnumerable<TAnswer> RepeatAsync<TAnswer>(
         Func<CancellationToken, IAsyncEnumerable<object>> news,
         Func<CancellationToken, Task<TAnswer?>> ask,
@@ -40,17 +41,17 @@ internal static class LiveQuery
             await stop.CancelAsync().ConfigureAwait(false);
         }
 
-        // Null at the end.
+        // Returns null when the notifications have ended.
         async Task<TAnswer?> NextAnswerAsync(bool isFirst)
         {
             try
             {
-                // The name may have gone to a map that has yet to come. Its arrival will be told.
+                // After a join, the name may refer to a map that has not arrived yet. Its arrival causes another notification.
                 await foreach (object _ in due.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
                     if (await NamedObject.OrDefaultAsync(ask(cancel)).ConfigureAwait(false) is { } answer) return answer;
                 return null;
             }
-            // A watch that has begun ends with its node, whether it waited for a change or a query was due.
+            // After the first result, a node that stops ends the stream normally, whether the stream was waiting for a change or running the query.
             catch (ObjectDisposedException stopped) when (!isFirst && stopped.ObjectName == NodeName)
             {
                 return null;
@@ -70,13 +71,13 @@ internal static class LiveQuery
     {
         try
         {
-            // One note is enough: its query has yet to be asked, and will see this change too.
+            // One pending notification is enough, because its query has not run yet and will also see this change.
             await foreach (object note in news.ConfigureAwait(false)) if (due.Reader.Count == 0) due.Writer.TryWrite(note);
             due.Writer.Complete();
         }
         catch (Exception failure)
         {
-            due.Writer.Complete(failure);   // for the reader
+            due.Writer.Complete(failure);   // The reader of the channel receives the exception.
         }
     }
 

@@ -6,28 +6,30 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The items of a record that is a map, each read when it is first asked for, and kept as text until it changes.</summary>
+/// <summary>A cache of the items of a map. Each item is read from the record on first use, and is cached as JSON text until it changes.</summary>
 /// <remarks>
-/// Lives as long as the record is awake, and is used by whoever has the record, one at a time. Questions are about what is durable, so it only moves
-/// forward; what is written looks at single fields of the frontier instead, or each write and question in turn would move it there and back.
+/// The cache lives as long as the record is in memory. It is not thread-safe, and only the record's current owner uses it.
+/// Queries read the durable version, so the cache normally only moves forward. Writes read single fields at the latest heads instead,
+/// because alternating writes and queries would otherwise move the cache back and forth.
 /// </remarks>
 internal sealed partial class MapItems
 {
     private static readonly ConditionalWeakTable<ReplicatedRecord, MapItems> Kept = [];
 
     private readonly ReplicatedRecord _record;
-    // By all keys there ever were, in the order of their arrival. Null: not read yet. Empty: not there.
+    // The JSON text for every key that ever existed, in order of arrival. Null means not read yet, and an empty text means no item.
     private readonly Dictionary<string, byte[]?> _items = new(StringComparer.Ordinal);
-    // Properties that have fields, by the keys of their items.
+    // The properties that have fields of their own, by item key.
     private readonly Dictionary<string, ICollection<string>> _changed = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _names = new(StringComparer.Ordinal);   // of those properties: items share one text for each
+    // Interns the property names, so that all items share one string for each name.
+    private readonly HashSet<string> _names = new(StringComparer.Ordinal);
     private readonly HashSet<string> _spelledTwice = new(StringComparer.Ordinal);
     private DagVersion _at = DagVersion.Empty;
     private RecordView _view;
 
     private MapItems(ReplicatedRecord record) => (_record, _view) = (record, record.View(DagVersion.Empty));
 
-    /// <summary>The items at a version. Use them before you ask for another one.</summary>
+    /// <summary>Moves the record's cache to a version and returns it. The result is valid until the next call with another version.</summary>
     public static MapItems At(ReplicatedRecord record, DagVersion at)
     {
         var items = Latest(record);
@@ -35,10 +37,10 @@ internal sealed partial class MapItems
         return items;
     }
 
-    /// <summary>The items at the version that was last asked for.</summary>
+    /// <summary>Returns the record's cache at the version that was last requested.</summary>
     public static MapItems Latest(ReplicatedRecord record) => Kept.GetValue(record, static r => new(r));
 
-    /// <summary>All items.</summary>
+    /// <summary>All existing items, in order of arrival.</summary>
     public IEnumerable<StoredItem> All
     {
         get
@@ -48,20 +50,21 @@ internal sealed partial class MapItems
         }
     }
 
-    /// <summary>An item; null where there is none.</summary>
+    /// <summary>Returns the item with a key, or null if there is none.</summary>
     public StoredItem? Get(string key)
     {
         ref byte[]? text = ref CollectionsMarshal.GetValueRefOrNullRef(_items, key);
         if (Unsafe.IsNullRef(ref text))
         {
-            _record.Scope.Held?.Require(_record.FieldTag(StoredItem.Field(key, "")));   // of a part nobody is told that the rest is not there
+            // A partial copy refuses a key outside its selection, instead of reporting that the item does not exist.
+            _record.Scope.Held?.Require(_record.FieldTag(StoredItem.Field(key, "")));
             return null;
         }
         text ??= Read(key);
         return text.Length == 0 ? null : new(key, text);
     }
 
-    /// <summary>An item at an earlier version, read field by field: to move there would cost all that came since.</summary>
+    /// <summary>Reads an item at an earlier version field by field, because moving the cache there would process every change since that version.</summary>
     public StoredItem? GetEarlier(string key, DagVersion earlier)
     {
         var then = new MapItems(_record) { _at = earlier, _view = _record.View(earlier) };
@@ -69,13 +72,13 @@ internal sealed partial class MapItems
         return then.Read(key) is [_, ..] text ? new(key, text) : null;
     }
 
-    /// <summary>The properties of an item, there or not, that were ever changed.</summary>
+    /// <summary>Returns the properties of an item that were ever changed, even if the item has been removed.</summary>
     public IReadOnlyCollection<string> ChangedOf(string key) => _changed.TryGetValue(key, out var properties) ? (IReadOnlyCollection<string>)properties : [];
 
-    /// <summary>Whether an item that was read has a property in two spellings, of which one was written later.</summary>
+    /// <summary>Returns true if an item that has been read has a property in two spellings that differ only in case.</summary>
     public bool IsSpelledTwice(string key) => _spelledTwice.Contains(key);
 
-    /// <summary>The keys of the items that fields are of.</summary>
+    /// <summary>Returns the distinct keys of the items to which some record fields belong.</summary>
     public static IReadOnlyList<string> KeysOf(IReadOnlyList<string> fields) =>
         [.. fields.Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()];
 
@@ -83,7 +86,7 @@ internal sealed partial class MapItems
     {
         if (at.Tips.SequenceEqual(_at.Tips)) return;
         BeginMove();
-        bool isFirst = _items.Count == 0;   // then each field comes once
+        bool isFirst = _items.Count == 0;   // In the first move each field occurs only once.
         foreach (string field in _at.Tips.Length == 0 ? _record.FieldsEver : _record.FieldsBetween(_at, at))
         {
             var (key, property) = StoredItem.Of(field);
@@ -92,7 +95,7 @@ internal sealed partial class MapItems
             if (property.Length == 0) continue;
             if (!_changed.TryGetValue(key, out var properties)) _changed.Add(key, properties = new List<string>());
             if (!isFirst && properties.Contains(property)) continue;
-            // A list takes a quarter of the memory of a set.
+            // A list needs a quarter of the memory of a set, so only a long list becomes a set.
             if (properties is List<string> { Count: ListedMax }) _changed[key] = properties = properties.ToHashSet(StringComparer.Ordinal);
             if (!_names.TryGetValue(property, out string? name)) _names.Add(name = property);
             properties.Add(name);
@@ -100,12 +103,12 @@ internal sealed partial class MapItems
         (_at, _view) = (at, _record.View(at));
     }
 
-    // In the order of their arrival each payload is looked through once.
+    // Reads the items in order of arrival, so that each payload is scanned only once.
     private void ReadAll()
     {
         int of = -1;
         var payload = default(PayloadFields);
-        // Where most are unread, one walk through the index costs less than a look into the history for each.
+        // If most items are unread, one pass over the index is cheaper than a history lookup for each item.
         foreach (var (field, entry) in _items.Values.Count(text => text is null) > _items.Count / 2 ? _view.WrittenOnce : [])
         {
             if (field is not [.. var key, '/'] || _changed.ContainsKey(key)) continue;
@@ -117,7 +120,7 @@ internal sealed partial class MapItems
             if (text is null) CollectionsMarshal.GetValueRefOrNullRef(_items, key) = ReadUnchanged(key, ref of, ref payload) ?? Read(key);
     }
 
-    // One that is as it was added is a part of a payload; null for another.
+    // Returns the text of an unchanged item directly from the payload that added it. Returns null for any other item.
     private byte[]? ReadUnchanged(string key, ref int of, ref PayloadFields payload) =>
         !_changed.ContainsKey(key) && StoredItem.Field(key, "") is var field && _view.Entries(field) is [var entry]
             ? TextIn(entry, field, ref of, ref payload) : null;
@@ -135,7 +138,7 @@ internal sealed partial class MapItems
         var payload = default(PayloadFields);
         if (ReadUnchanged(key, ref of, ref payload) is { } unchanged) return unchanged;
         if (new ItemFields(_view.Summed, key, ChangedOf(key)).Read() is not { } item) return [];
-        // Names that differ in case alone are one property to a type, and the last one in the text is what it reads.
+        // A type treats names that differ only in case as one property, and reads the last one in the text. So the latest write must come last.
         var spellings = ChangedOf(key).Where(name => item.Properties.Has(name) && _view.Entries(StoredItem.Field(key, name)).Count > 0)
             .ToLookup(name => name, StringComparer.OrdinalIgnoreCase);
         if (item.Properties.Entries.ToArray().Count(property => spellings.Contains(property.Key)) == spellings.Count) return item.ToText();

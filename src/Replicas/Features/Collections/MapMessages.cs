@@ -8,13 +8,15 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands, questions and deltas for a record that is a map.</summary>
+/// <summary>Commands, queries and deltas for a record that stores a map.</summary>
 internal static class MapMessages
 {
-    /// <summary>Writes what differs of some items, by one operation; refuses with <see cref="TooMuch"/> what is more than that holds.</summary>
+    /// <summary>
+    /// Writes the changed properties of some items in one operation. It is refused with <see cref="TooMuch"/> if they need too many fields.
+    /// </summary>
     public sealed record Put(IReadOnlyList<StoredItem> Items) : IObjectCommand
     {
-        /// <summary>Refuses with <see cref="NothingToDo"/> what is there as it is.</summary>
+        /// <summary>True to refuse the command with <see cref="NothingToDo"/> if it would change nothing.</summary>
         public bool OnlyIfDifferent { get; init; }
 
         /// <inheritdoc/>
@@ -41,8 +43,12 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Writes some properties of an item, if they are as somebody has seen them; else refuses with <see cref="ChangedMeanwhile"/>.</summary>
-    /// <remarks>A caller who has seen the item's version may have compared it. Then every change counts.</remarks>
+    /// <summary>
+    /// Writes properties of an item if they are unchanged since the caller read them, and otherwise is refused with <see cref="ChangedMeanwhile"/>.
+    /// </summary>
+    /// <remarks>
+    /// If the caller has read the item's version, any change of the item causes a refusal, because the caller may have compared the version.
+    /// </remarks>
     public sealed record Change(StoredItem Seen, StoredItem Written) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -60,13 +66,15 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Removes an item; its properties stay for who changes it at the same time.</summary>
+    /// <summary>Removes an item. Its property fields remain, so that a concurrent change can restore the whole item.</summary>
     public sealed record Remove(string Key) : ObjectCommand<ReplicatedRecord>
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at) => RecordPayloads.Remove(StoredItem.Field(Key, ""));
     }
 
-    /// <summary>The same; refuses with <see cref="NothingToDo"/> where the item is gone, also by a removal that is still on its way to the disk.</summary>
+    /// <summary>
+    /// Removes an item. It is refused with <see cref="NothingToDo"/> if the item is already removed, even by a removal that is not stored yet.
+    /// </summary>
     public sealed record RemoveIfThere(string Key) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -78,23 +86,23 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Whether the record has fields of its own, and is no map; answers <see cref="bool"/>.</summary>
+    /// <summary>Returns a <see cref="bool"/> that is true if the record has ordinary fields, and so is not a map.</summary>
     public sealed record HasFields : ObjectQuery<ReplicatedRecord>
     {
-        // A part of a list has the name of its order, and not what is in it.
+        // A partial copy of a list has the order field without its contents, so that field does not count.
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) =>
             target.FieldsEver.FirstOrDefault(field => field != ListMessages.Order || target.Scope.Held is null) is { } first
             && StoredItem.Of(first).Key is null;
     }
 
-    /// <summary>Whether an item was ever put in, also one that is gone and has left its properties; answers <see cref="bool"/>.</summary>
+    /// <summary>Returns a <see cref="bool"/> that is true if the record ever had an item, even one that has been removed.</summary>
     public sealed record HadItems : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => target.FieldsEver.Any(field => StoredItem.Of(field) is (not null, ""));
     }
 
-    /// <summary>The fields of some items and of the first thousand, and those that are of no item; answers a list of <see cref="RecordField"/>.</summary>
-    /// <remarks>That tells the shape of a large map at a fraction of the time that all fields take.</remarks>
+    /// <summary>Returns a list of <see cref="RecordField"/> for the given items, for the first 1,000 items, and for all fields outside items.</summary>
+    /// <remarks>This sample shows the shape of a large map much faster than reading all fields.</remarks>
     public sealed record Sample(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -108,13 +116,13 @@ internal static class MapMessages
         private const int SampledItems = 1_000;
     }
 
-    /// <summary>How many items there are; answers <see cref="int"/>.</summary>
+    /// <summary>Returns the number of items as an <see cref="int"/>.</summary>
     public sealed record Count : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).All.Count();
     }
 
-    /// <summary>Items by their keys, or all; answers a list of those that are there.</summary>
+    /// <summary>Returns a list of the existing items with the given keys, or of all items if <c>Keys</c> is null.</summary>
     public sealed record Get(IReadOnlyList<string>? Keys = null) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -124,14 +132,16 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>The items with a value in a property, and those without the property: only who knows the type knows what that means; answers a list.</summary>
-    /// <param name="Names">The property's name, and those that it had before: the first that an item has counts.</param>
-    /// <param name="Value">The value.</param>
+    /// <summary>
+    /// Returns a list of the items whose property has a value. Items without the property are included, because only the caller knows its default.
+    /// </summary>
+    /// <param name="Names">The property's current name, then its former names. The first name that an item has is used.</param>
+    /// <param name="Value">The value to find.</param>
     public sealed record Find(IReadOnlyList<string> Names, Literal Value) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            // A literal has one text, so an item without this in its own can have no such value.
+            // A literal has exactly one JSON text, so an item whose text lacks these bytes cannot have the value.
             byte[][] texts = [.. Names.Select(name => JsonText.Write(Literal.Map.Of((name, Value)))[1..^1])];
             byte[][] names = [.. Names.Select(name => JsonText.Write((Literal)name))];
             var known = MapItems.At(target, at);
@@ -154,9 +164,9 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Those of some items that are not there as they are, as they have to be written; answers a list.</summary>
-    /// <param name="Items">The items.</param>
-    /// <param name="AreWhole">Whether a property that an item does not name is to be gone, and not left as it is.</param>
+    /// <summary>Returns a list of the given items that differ from the stored items, in the form in which they must be written.</summary>
+    /// <param name="Items">The wanted items.</param>
+    /// <param name="AreWhole">True to remove stored properties that a wanted item lacks. False leaves them unchanged.</param>
     public sealed record New(IReadOnlyList<StoredItem> Items, bool AreWhole = false) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -168,7 +178,7 @@ internal static class MapMessages
                 var old = known.Get(item.Key);
                 var had = old?.Properties ?? Literal.Map.Empty;
                 var names = had.Entries.ToArray().Select(property => property.Key);
-                // What an earlier item of the key had is no part of this one.
+                // A new item must not inherit the properties of a removed item with the same key.
                 var written = old switch
                 {
                     null => item.WithoutOthers(ItemFields.Of(target, target.View(at), item.Key).Names),
@@ -187,7 +197,7 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>The items that changed, new ones in the order of <see cref="Get"/>; a list, in which those that are gone have nothing in them.</summary>
+    /// <summary>Reports a list of the changed items, with new items in the order of <see cref="Get"/>. A removed item has only its key.</summary>
     public sealed record Changes : IObjectDelta
     {
         /// <inheritdoc/>
@@ -196,13 +206,13 @@ internal static class MapMessages
             if (target is not ReplicatedRecord record) return null;
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
             if (changed.Count == 0) return null;
-            // The part itself has the history since its snapshot, by which additions are summed.
+            // Read from the partial copy itself, because it has the history since its snapshot, which is needed to sum additions.
             var now = record.Scope.Compared is ReplicatedRecord part ? MapItems.At(part, part.Scope.Log.FrontierVersion) : MapItems.At(record, after);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
         }
     }
 
-    /// <summary>Properties that people have written apart, of some items or of all; answers a list of <see cref="Conflict"/>.</summary>
+    /// <summary>Returns a list of <see cref="Conflict"/> for the items with the given keys, or for all items if <c>Keys</c> is null.</summary>
     public sealed record Apart(IReadOnlyList<string>? Keys = null) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -217,12 +227,12 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Why <see cref="Change"/> is refused: look again.</summary>
+    /// <summary>The refusal of a <see cref="Change"/> whose item has changed. The caller reads the item again and retries.</summary>
     public static readonly Reject ChangedMeanwhile = new(RejectCode.Declined, "the item has been changed meanwhile");
 
-    /// <summary>Why something is refused that would change nothing.</summary>
+    /// <summary>The refusal of a command that would change nothing.</summary>
     public static readonly Reject NothingToDo = new(RejectCode.Declined, "it is so already");
 
-    /// <summary>Why <see cref="Put"/> is refused whose items need more fields than one operation writes: take fewer.</summary>
+    /// <summary>The refusal of a <see cref="Put"/> that needs more fields than one operation can write. The caller retries with fewer items.</summary>
     public static readonly Reject TooMuch = new(RejectCode.OverLimit, $"one operation writes {RecordPayloads.FieldsMax} fields");
 }

@@ -8,19 +8,20 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The object under a collection: the one that has its name, until an invitation gives the name to another.</summary>
-/// <param name="name">The name.</param>
-/// <param name="typeId">The object's type.</param>
-/// <param name="create">Its create payload, by a seed.</param>
-/// <param name="objects">Where it is found.</param>
-/// <param name="isPrivate">Whether only members are to read it.</param>
+/// <summary>A collection's reference to the object that stores it. It opens the object by name on first use, and follows the name after a join.</summary>
+/// <remarks>It holds no replica and no items. Commands and queries pass through it to the <see cref="ObjectHandle"/> that currently has the name.</remarks>
+/// <param name="name">The local name.</param>
+/// <param name="typeId">The type that the object must have.</param>
+/// <param name="create">Builds the payload of a new object's create entry from a seed.</param>
+/// <param name="objects">Finds objects by name or invitation.</param>
+/// <param name="isPrivate">True if the object must be end-to-end encrypted.</param>
 internal sealed class NamedObject(string name, string typeId, Func<string, Literal.Map> create, INamedObjects objects, bool isPrivate = false)
 {
     private readonly SemaphoreSlim _sending = new(1, 1);
     private NamedTarget? _target;
     private ObjectHandle? _private;
 
-    /// <summary>The refusal of a join, by the number of things that it would hide; null for that of items.</summary>
+    /// <summary>Builds the error text for a join that would hide local data, given the count. If it is null, the text for items is used.</summary>
     public Func<int, string>? Hidden { get; init; }
 
     public async Task<ObjectHandle> OpenAsync(CancellationToken cancel) => Of((await TargetAsync(cancel).ConfigureAwait(false)).Now.Object);
@@ -28,7 +29,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     public async Task<T> AskAsync<T>(IObjectQuery query, CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).AskAsync<T>(query, null, cancel).ConfigureAwait(false);
 
-    /// <summary>The answer to a question; the default for somebody else's object of which nothing has come yet, or no key.</summary>
+    /// <summary>Awaits a query. Returns the default value if a joined object has not arrived yet, or if this device has no key for the object.</summary>
     public static async Task<T?> OrDefaultAsync<T>(Task<T> question)
     {
         try
@@ -44,8 +45,8 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     public async Task ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).ApplyAsync(command, cancel).ConfigureAwait(false);
 
-    /// <summary>Begins writes in the order of their calls, also where they wait for the opening, and nobody awaits one before the next.</summary>
-    /// <returns>The write, which is on its way.</returns>
+    /// <summary>Starts writes in call order, even if they must wait for the object to open and the caller does not await them.</summary>
+    /// <returns>The task of the started write.</returns>
     public async Task<TWrite> InOrderAsync<TWrite>(Func<Task<TWrite>> begin, CancellationToken cancel) where TWrite : Task
     {
         await _sending.WaitAsync(cancel).ConfigureAwait(false);
@@ -59,7 +60,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         }
     }
 
-    /// <summary>Writes an operation; false where it is refused for the reason given.</summary>
+    /// <summary>Writes an operation. Returns false if it is refused for the reason <paramref name="unless"/>, and throws for any other reason.</summary>
     public async Task<bool> TryApplyAsync(IObjectCommand command, Reject unless, CancellationToken cancel)
     {
         try
@@ -76,11 +77,12 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     public async Task<string> InviteAsync(CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
 
-    /// <param name="invitation">The invitation.</param>
-    /// <param name="count">How many items there are, which would be out of sight.</param>
-    /// <param name="part">What of the object; null for all of it.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <param name="withItems">Whether those items are copied into the joined object. Otherwise they refuse the join.</param>
+    /// <summary>Gives the name to the object of an invitation. It refuses to hide existing local items.</summary>
+    /// <param name="invitation">The text of the invitation.</param>
+    /// <param name="count">A query for the number of local items, which the join would hide.</param>
+    /// <param name="part">The selection for a partial copy, or null for a full copy.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <param name="withItems">True to copy the local items into the joined object. If false, local items cause a refusal.</param>
     public async Task JoinAsync(string invitation, IObjectQuery count, string? part, CancellationToken cancel, bool withItems = false)
     {
         var read = ObjectInvitations.Read(invitation);
@@ -96,11 +98,11 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     private string WhyNotJoined(int own) => $"'{name}' has {own} {(own == 1 ? "item" : "items")} of its own, which joining would hide: "
         + "let the other node join this one, or call JoinWithItemsAsync, which copies your items into the joined collection";
 
-    /// <summary>What changes from now on; of an object that comes later, or takes the name, all that it has is a change.</summary>
-    /// <param name="delta">What to tell.</param>
-    /// <param name="withAll">Whether all that is here already comes first, as a change from nothing.</param>
-    /// <param name="cancel">Ends it.</param>
-    /// <param name="from">With <paramref name="withAll"/>: only what has changed since this version comes first.</param>
+    /// <summary>Streams the changes from now on. If an object arrives later or takes over the name, all its data is reported as a change.</summary>
+    /// <param name="delta">Computes the reported change between two versions.</param>
+    /// <param name="withAll">True to report all existing data first, as a change from the empty version.</param>
+    /// <param name="cancel">Ends the stream.</param>
+    /// <param name="from">With <paramref name="withAll"/>, the version from which the first change is computed instead.</param>
     public async IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, bool withAll, [EnumeratorCancellation] CancellationToken cancel, Position? from = null)
     {
         var named = await TargetAsync(cancel).ConfigureAwait(false);
@@ -119,7 +121,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         }
     }
 
-    /// <summary>What has changed since the version of a batch, or since nothing, and then each change.</summary>
+    /// <summary>Streams batches of changes. The first batch has the changes since the given version, or all data if the version is null or empty.</summary>
     public async IAsyncEnumerable<ChangeBatch<TChange>> BatchesAsync<TTold, TChange>(
         IObjectDelta delta, string? version, Func<TTold, IEnumerable<TChange>> read, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -128,7 +130,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is no version of a batch of changes"));
         await foreach (var (told, reached) in ChangesAsync<(object, Position?)>(new FormMessages.Batches(delta), true, cancel, since).ConfigureAwait(false))
         {
-            since = reached ?? since;   // the version before repeats changes, and misses none
+            since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.
             yield return new([.. read((TTold)told)], string.Join('.', since.Select(ItemVersions.TextOf)));
         }
     }
@@ -138,7 +140,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         if (_target is { } known) return known;
         var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
         if (target.Now.Object.TypeId.Length > 0) await Of(target.Now.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
-        // What a private one is shows when this device is let in.
+        // The real type of a private object is known only after this device has become a member.
         if (target.Now.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)
         {
             string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
@@ -147,7 +149,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         return _target = target;
     }
 
-    // Others may give the name to an open object later.
+    // Restricts the handle of a private collection to private objects, because the name may later be given to an unencrypted object.
     private ObjectHandle Of(ObjectHandle target)
     {
         if (!isPrivate) return target;

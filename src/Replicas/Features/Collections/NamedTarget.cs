@@ -2,12 +2,12 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The object that a name stands for at a node, for all collections that were opened by it: who joins by one joins by all.</summary>
+/// <summary>The object that currently has a name on this device. All collections opened by the name share it, so a join through one switches all.</summary>
 internal sealed class NamedTarget(ObjectHandle first)
 {
     private volatile Standing _now = new(first, new());
 
-    /// <summary>The object, and what is cancelled when the name goes to another.</summary>
+    /// <summary>The current object, and a token that is cancelled when the name moves to another object.</summary>
     public (ObjectHandle Object, CancellationToken Left) Now
     {
         get
@@ -17,7 +17,7 @@ internal sealed class NamedTarget(ObjectHandle first)
         }
     }
 
-    /// <summary>Has the name stand for an object; done when whoever listens to another has been told.</summary>
+    /// <summary>Points the name at an object. The task completes when the subscribers of the previous object have been notified.</summary>
     public Task MoveTo(ObjectHandle next)
     {
         var before = _now;

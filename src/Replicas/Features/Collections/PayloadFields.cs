@@ -3,10 +3,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Looks for fields in the text of a payload that sets some, and makes nothing of the others.</summary>
+/// <summary>Finds fields in the JSON text of a payload that sets record fields, without parsing the other fields.</summary>
 /// <remarks>
-/// They are found in the order in which they stand there; one that is asked for out of turn is not. The text is what <see cref="JsonText"/> writes, without any
-/// white space: no reader of other JSON has to be with it in a browser.
+/// It only scans forward, so fields must be requested in their stored order.
+/// The text must come from <see cref="JsonText"/>, which writes no white space. So a web page need not download a general JSON reader.
 /// </remarks>
 internal ref struct PayloadFields
 {
@@ -18,7 +18,7 @@ internal ref struct PayloadFields
         _rest = TryFind("fields", out var fields) ? new(fields) : default;
     }
 
-    /// <summary>The text of a field's value, if it is a map.</summary>
+    /// <summary>Finds the JSON text of a field's value. Returns false if the field is not found, or if its value is not a map.</summary>
     public bool TryFind(string field, out ReadOnlySpan<byte> map)
     {
         while (_rest.TryNext(out var name, out map)) if (IsName(name, field)) return map[0] == '{';
@@ -27,7 +27,7 @@ internal ref struct PayloadFields
 
     private static bool IsName(ReadOnlySpan<byte> text, string field)
     {
-        // A backslash is written as two.
+        // JSON escapes a backslash, so a name that contains one cannot be compared byte by byte.
         if (!field.Contains('\\', StringComparison.Ordinal) && Ascii.Equals(text[1..^1], field)) return true;
         bool isLongerAsText = text.Length > field.Length + 2;
         return isLongerAsText && LiteralReader.TryRead(text, out var name, out _) && name is Literal.String { Value: var value } && value == field;

@@ -6,7 +6,9 @@ using static Hhs.Actors.Collections.QueryExpressions;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The conditions of a query, parted into those that the map's object judges and those that the app tries on what it finds.</summary>
+/// <summary>
+/// The conditions of a query, split into conditions that the map evaluates in an index and conditions that the app evaluates on the results.
+/// </summary>
 internal sealed class QueryConditions<T> where T : notnull
 {
     private readonly ItemSerializer<T>? _format;
@@ -14,21 +16,21 @@ internal sealed class QueryConditions<T> where T : notnull
     private readonly List<Func<T, bool>> _others = [];
     private readonly SortKey _scratch = new();
 
-    /// <param name="conditions">The conditions. Variables that the object compares with are read now.</param>
-    /// <param name="format">How the items are stored; null where the app tries all conditions.</param>
+    /// <param name="conditions">The conditions. Captured variables in the conditions for the index are read now.</param>
+    /// <param name="format">The serializer of the items, or null to evaluate all conditions in the app.</param>
     public QueryConditions(IEnumerable<Expression<Func<T, bool>>> conditions, ItemSerializer<T>? format)
     {
         _format = format;
         foreach (var condition in conditions) Add(condition.Body, condition.Parameters[0]);
     }
 
-    /// <summary>The conditions for the object.</summary>
+    /// <summary>The conditions that the map evaluates in an index.</summary>
     public ItemCondition[] Judged => [.. _judged.Select(each => each.Condition)];
 
-    /// <summary>Whether the object judges all conditions.</summary>
+    /// <summary>True if the index can evaluate all conditions.</summary>
     public bool AreAllJudged => _others.Count == 0;
 
-    /// <summary>Whether all conditions hold for an item.</summary>
+    /// <summary>Returns true if a deserialized item meets all conditions.</summary>
     public bool HoldFor(T item)
     {
         foreach (var (property, condition) in _judged)
@@ -49,7 +51,7 @@ internal sealed class QueryConditions<T> where T : notnull
                 Add(both.Left, item);
                 Add(both.Right, item);
                 break;
-            // An optional filter: owner == null || todo.Owner == owner.
+            // This handles an optional filter, such as: owner == null || todo.Owner == owner.
             case BinaryExpression { NodeType: ExpressionType.OrElse, Method: null } either when TryEvaluate(either.Left, item, out object? holds):
                 if (holds is false) Add(either.Right, item);
                 break;
@@ -104,7 +106,7 @@ internal sealed class QueryConditions<T> where T : notnull
         {
             { Object: { } own, Arguments: [var one] } => (own, one),
             { Object: null, Arguments: [var all, var one] } when owner == typeof(Enumerable) => (all, one),
-            // For an array C# 14 takes MemoryExtensions.Contains, on a span of it; for some types with null as the comparer.
+            // For an array, C# 14 calls MemoryExtensions.Contains on a span. For some element types it passes null as the comparer.
             { Arguments: [MethodCallExpression { Method.Name: "op_Implicit", Arguments: [var array] }, var one, ..] }
                 when owner == typeof(MemoryExtensions) && call.Arguments is [_, _] or [_, _, ConstantExpression { Value: null }] => (array, one),
             _ => (null, null),
@@ -113,7 +115,7 @@ internal sealed class QueryConditions<T> where T : notnull
             && IsPlainList(values, sought.Type) && TryAdd(property, ItemTest.In, [.. (IEnumerable)values!]);
     }
 
-    // Other collections may have their own idea of what is equal.
+    // Accepts only collections with default equality, because an index cannot apply a custom comparer.
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without these properties the query reads all items, and has the same answer.")]
     private static bool IsPlainList(object? values, Type element)
     {

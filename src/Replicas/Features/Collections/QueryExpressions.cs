@@ -5,10 +5,10 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Parts of the expression trees in queries: their properties, their values, and their code.</summary>
+/// <summary>Helpers that analyze, evaluate and compile the expression trees of queries.</summary>
 internal static class QueryExpressions
 {
-    /// <summary>The members that lead from the item to a value; null if the expression is more than that.</summary>
+    /// <summary>Returns the member path from the item to a value, or null if the expression is anything but such a path.</summary>
     public static List<MemberInfo>? MembersOf(Expression expression, ParameterExpression item)
     {
         var members = new List<MemberInfo>();
@@ -17,7 +17,7 @@ internal static class QueryExpressions
         return part == item && members.Count > 0 ? members : null;
     }
 
-    /// <summary>The value of an expression that is the same for all items. One that throws has none: an earlier condition may guard it.</summary>
+    /// <summary>Evaluates an expression that does not use the item. Also returns false if it throws, because an earlier condition may guard it.</summary>
     public static bool TryEvaluate(Expression expression, ParameterExpression item, out object? value)
     {
         value = null;
@@ -35,18 +35,19 @@ internal static class QueryExpressions
         }
     }
 
-    /// <summary>The code of an expression. Its <c>StartsWith</c>, <c>CompareTo</c> and <c>string.Compare</c> compare UTF-16 units, as an index does.</summary>
+    /// <summary>Compiles an expression. Its <c>StartsWith</c>, <c>CompareTo</c> and <c>string.Compare</c> become ordinal, as they are in an index.</summary>
     public static TDelegate Compile<TDelegate>(Expression body, params ParameterExpression[] parameters)
     {
         var inspection = new Inspection(null);
         var lambda = Expression.Lambda<TDelegate>(inspection.Visit(body)!, parameters);
-        // Interpreting starts sooner, but fails on spans, and C# 14 makes one of the array in array.Contains(x).
+        // The interpreter starts faster, but fails on spans, and C# 14 converts the array in array.Contains(x) to a span.
         return lambda.Compile(preferInterpretation: !inspection.HasSpans);
     }
 
     public static Type Bare(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
-    // Variables that a lambda has captured are fields. Reading members is far quicker than interpreting, but a Nullable has none once it is boxed.
+    // Captured variables are fields, and reflection reads them much faster than the interpreter.
+    // Properties of value types are compiled instead, because a boxed Nullable loses its members.
     private static object? Evaluate(Expression expression) => expression switch
     {
         ConstantExpression constant => constant.Value,
@@ -55,7 +56,7 @@ internal static class QueryExpressions
         _ => Compile<Func<object?>>(Expression.Convert(expression, typeof(object)))(),
     };
 
-    // Without the conversions that C# puts into comparisons, as far as they keep every value and its order.
+    // Strips the conversions that C# inserts into comparisons, if they preserve every value and the order of values.
     private static Expression Unconverted(Expression expression) => expression switch
     {
         UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } convert when IsLossless(convert) => Unconverted(convert.Operand),
@@ -70,13 +71,13 @@ internal static class QueryExpressions
         TypeCode narrow = Type.GetTypeCode(from), wide = Type.GetTypeCode(to);
         if (narrow is not (>= TypeCode.SByte and <= TypeCode.UInt64)) return narrow == TypeCode.Single && wide == TypeCode.Double;
         if (narrow == wide || wide == TypeCode.Decimal) return true;
-        // The codes of whole numbers go by size, and at each size the signed type is first.
+        // The type codes of integers are sorted by size, and the signed type comes first for each size.
         static int SizeOf(TypeCode code) => (code - TypeCode.SByte) / 2;
         static bool IsSigned(TypeCode code) => (code - TypeCode.SByte) % 2 == 0;
         return wide <= TypeCode.UInt64 && SizeOf(wide) > SizeOf(narrow) && (IsSigned(wide) || !IsSigned(narrow));
     }
 
-    // An app that is compiled ahead can only interpret. So array.Contains(x) asks the array itself, and not a span of it.
+    // A NativeAOT app can only interpret expressions. So array.Contains(x) is rewritten to use the array instead of a span.
     private static Expression? WithoutSpan(Expression? node)
     {
         if (node is not MethodCallExpression { Method.Name: "Contains", Arguments: [_, _] or [_, _, ConstantExpression { Value: null }] } call)

@@ -5,13 +5,13 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Queries for a record that is a map. Callers ask <see cref="ItemQuery.WhyNot"/> first.</summary>
+/// <summary>Messages that run indexed queries on a map. Callers must first validate the query with <see cref="ItemQuery.WhyNot"/>.</summary>
 internal static class QueryMessages
 {
-    /// <summary>The items that a query finds; answers <see cref="FoundItems"/>.</summary>
+    /// <summary>Returns the items that match a query, as <see cref="FoundItems"/>.</summary>
     public sealed record Find(ItemQuery Query) : ObjectQuery<ReplicatedRecord>
     {
-        /// <summary>Whether the items come with their versions.</summary>
+        /// <summary>True to fill the version of each item.</summary>
         public bool WithVersions { get; init; }
 
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -23,13 +23,13 @@ internal static class QueryMessages
         }
     }
 
-    /// <summary>Number of items that a query finds; answers <see cref="int"/>.</summary>
+    /// <summary>Returns the number of items that match a query, as an <see cref="int"/>.</summary>
     public sealed record Count(ItemQuery Query) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).Search(Query).Found.Count;
     }
 
-    /// <summary>News that the answer to a query may be another. The change from nothing is always told.</summary>
+    /// <summary>Signals that the result of a query may have changed. It always signals for a change from the empty version.</summary>
     public sealed record Concerns(ItemQuery Query) : IObjectDelta
     {
         /// <inheritdoc/>
@@ -43,7 +43,7 @@ internal static class QueryMessages
     }
 }
 
-/// <summary>The answer to a query.</summary>
-/// <param name="Items">The items, in their order.</param>
-/// <param name="Undecided">Items that may belong among them: only the app's type can tell. Fields of web pages leave none.</param>
+/// <summary>The result of an indexed query.</summary>
+/// <param name="Items">The matching items, in order.</param>
+/// <param name="Undecided">Items that may match, but that only the app's type can evaluate. It is empty for the queries of web pages.</param>
 internal sealed record FoundItems(IReadOnlyList<StoredItem> Items, IReadOnlyList<StoredItem> Undecided);

@@ -5,10 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A property of an app's type by which an index can sort, since it has the value that is stored.</summary>
+/// <summary>A property of an app's type that an index can use, because its deserialized value equals its stored value.</summary>
 /// <remarks>
-/// Constructors and initializers cannot be looked into, so a few sample items are read. They show what a missing property becomes,
-/// whether that depends on other properties, and whether a stored value is changed on its way in.
+/// The code of constructors and initializers cannot be inspected, so a few sample items are deserialized. They show the default of a missing property,
+/// whether that default depends on other properties, and whether deserialization changes a stored value.
 /// </remarks>
 internal sealed class QueryProperty
 {
@@ -18,14 +18,14 @@ internal sealed class QueryProperty
 
     private QueryProperty(JsonTypeInfo type, JsonPropertyInfo[] path, Func<Literal.Map, object?> read) => (_type, _path, _read) = (type, path, read);
 
-    /// <summary>The property, as the map's object needs it.</summary>
+    /// <summary>The description of the property that is sent to the map in a query.</summary>
     public TypedField Field { get; private set; } = null!;
 
-    /// <summary>The property that some members lead to; null if only the app can compare it.</summary>
-    /// <param name="type">The items' type.</param>
-    /// <param name="members">The members, from the item on.</param>
-    /// <param name="formerNames">The former names of a property of the item.</param>
-    /// <param name="read">Reads an item; null if it cannot be read.</param>
+    /// <summary>Returns the property at the end of a member path, or null if only the app can compare its values.</summary>
+    /// <param name="type">The JSON metadata of the item type.</param>
+    /// <param name="members">The member path, starting at the item.</param>
+    /// <param name="formerNames">Returns the former names of a property of the item.</param>
+    /// <param name="read">Deserializes an item, or returns null if that fails.</param>
     public static QueryProperty? Of(
         JsonTypeInfo type,
         IReadOnlyList<MemberInfo> members,
@@ -45,7 +45,7 @@ internal sealed class QueryProperty
         return property;
     }
 
-    /// <summary>Adds the value that an item has.</summary>
+    /// <summary>Appends this property's value in a deserialized item to a sort key.</summary>
     public void Add(object item, SortKey key)
     {
         object? value = item;
@@ -99,12 +99,12 @@ internal sealed class QueryProperty
     {
         var values = ValuesRead(depth, stored);
         if (values.Count < 2 || values.Exists(value => !value.SequenceEqual(values[0]))) return null;
-        // A time may come from the clock, and be another tomorrow.
+        // A default time may come from the clock, so it is not treated as a constant.
         bool isTime = kind is ValueKind.DateTime or ValueKind.DateTimeOffset or ValueKind.DateOnly && values[0][0] == (byte)SortKey.Kind.Number;
         return isTime && !values[0].SequenceEqual(TypedValues.OperandOf(default(DateTime), new())!) ? null : values[0];
     }
 
-    // Each value is read as the type reads it, so a converter of the app's own does no harm.
+    // Lists the JSON and the sort key of each enum or Boolean value. The type deserializes each value, so custom converters are respected.
     private byte[][] Listed()
     {
         var type = Bare(_path[^1]);
@@ -117,7 +117,7 @@ internal sealed class QueryProperty
         return [.. listed];
     }
 
-    // The property in those sample items that can be read. At one depth of the path they have a given value, or nothing.
+    // Returns the property's sort key in each readable sample item. At the given depth of the path, the samples have the given value, or none for null.
     private List<byte[]> ValuesRead(int depth, Literal? stored)
     {
         var values = new List<byte[]>();

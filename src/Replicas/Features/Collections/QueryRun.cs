@@ -3,22 +3,22 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A query whose variables have been read, and that can be asked again and again, one time after another.</summary>
+/// <summary>A prepared query, whose captured variables have been read. It can run repeatedly, but not concurrently.</summary>
 internal abstract class QueryRun<T> where T : notnull
 {
     public abstract Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel);
 
-    /// <summary>Tells once when it has begun to listen, and then whenever the answer may be another.</summary>
+    /// <summary>Yields once when it has subscribed, and then whenever the result may have changed.</summary>
     public abstract IAsyncEnumerable<object> NewsAsync(CancellationToken cancel);
 
-    /// <summary>A query that the map's object answers from an index, as far as it can.</summary>
+    /// <summary>A query that the map answers from an index as far as possible. The app evaluates the rest.</summary>
     public sealed class Indexed : QueryRun<T>
     {
         private readonly NamedObject _record;
         private readonly ItemSerializer<T> _format;
         private readonly QueryTerms<T> _terms;
         private readonly QueryConditions<T> _conditions;
-        private readonly List<QueryProperty> _order = [];   // empty if the app sorts
+        private readonly List<QueryProperty> _order = [];   // The list is empty if the app sorts the items.
         private readonly ItemQuery _query;
 
         public Indexed(NamedObject record, ItemSerializer<T> format, QueryTerms<T> terms)
@@ -39,7 +39,8 @@ internal abstract class QueryRun<T> where T : notnull
 
         private bool NeedsVersions => _format.VersionName is not null && !(_terms.IsCounted && _conditions.AreAllJudged);
 
-        // The object cannot know which items the app can read, or wants. So it is asked for more, each time from the start, until enough are left.
+        // The map cannot know which items the app can deserialize, or which pass the app's conditions.
+        // So the query is repeated from the start with a growing limit, until enough items remain.
         public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel)
         {
             long wanted = IsSortedByApp ? int.MaxValue : (long)_terms.Skip + _terms.Take;
@@ -66,7 +67,7 @@ internal abstract class QueryRun<T> where T : notnull
             return matches;
         }
 
-        // As the index would have them.
+        // Sorts the matches as the index would, and drops the matches before the start of the page.
         private List<QueryMatch<T>> Sorted(List<QueryMatch<T>> matches) =>
             [.. matches.Where(match => _query.Follows(RowOf(match))).OrderBy(RowOf, Comparer<IndexRow>.Create(IndexRow.Compare))];
 
@@ -76,7 +77,7 @@ internal abstract class QueryRun<T> where T : notnull
         private const int AskedByStepsMax = 8_192;
     }
 
-    /// <summary>A query that the app tries on the answer to another.</summary>
+    /// <summary>A query that the app evaluates on the result of another query.</summary>
     public sealed class InApp(QueryRun<T> inner, QueryTerms<T> terms) : QueryRun<T>
     {
         private readonly QueryConditions<T> _conditions = new(terms.Where, null);
@@ -87,7 +88,7 @@ internal abstract class QueryRun<T> where T : notnull
         public override IAsyncEnumerable<object> NewsAsync(CancellationToken cancel) => inner.NewsAsync(cancel);
     }
 
-    /// <summary>All items of a map that an app has made itself, such as a fake in its tests.</summary>
+    /// <summary>A query for all items of the app's own map implementation, such as a fake in its tests.</summary>
     public sealed class AllOf(IReplicatedMap<T> map) : QueryRun<T>
     {
         public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel)
@@ -96,7 +97,7 @@ internal abstract class QueryRun<T> where T : notnull
             return [.. items.OrderBy(item => item.Key, StringComparer.Ordinal).Select(item => new QueryMatch<T>(item.Key, item.Value, null))];
         }
 
-        // An empty map tells nothing at first. A change between this note and the listening comes with all items.
+        // The first signal is explicit, because an empty map reports no change. Subscribing with all items covers a change made right after that signal.
         public override async IAsyncEnumerable<object> NewsAsync([EnumeratorCancellation] CancellationToken cancel)
         {
             yield return true;

@@ -8,19 +8,19 @@ internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> W
 {
     public static QueryTerms<T> None { get; } = new([], [], 0, int.MaxValue);
 
-    /// <summary>Whether only the number of items is wanted.</summary>
+    /// <summary>True if only the number of items is needed.</summary>
     public bool IsCounted { get; init; }
 
-    /// <summary>The item after which the answer begins; null to begin with the first.</summary>
+    /// <summary>The item after which the result starts, or null to start with the first item.</summary>
     public QueryMatch<T>? After { get; init; }
 
-    /// <summary>The order in which the items come, if they are the answer to another query.</summary>
+    /// <summary>The order in which the input items arrive, if they are the result of another query.</summary>
     public ImmutableArray<QueryOrder> ComesBy { get; init; } = [];
 
-    /// <summary>Whether it leaves out items by their places.</summary>
+    /// <summary>True if the query has a Skip or a Take.</summary>
     public bool IsCut => Skip > 0 || Take < int.MaxValue;
 
-    /// <summary>The answer among items that meet the conditions. Those that the order cannot tell apart stay as they come.</summary>
+    /// <summary>Sorts and pages items that meet the conditions. The sort is stable.</summary>
     public List<QueryMatch<T>> Arrange(IEnumerable<QueryMatch<T>> matches)
     {
         if (After is { } last) matches = matches.Where(Following(last));
@@ -44,12 +44,12 @@ internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> W
     }
 }
 
-/// <summary>A value by which a query is ordered.</summary>
+/// <summary>A sort key of a query.</summary>
 internal sealed record QueryOrder(LambdaExpression Value, IComparer<object?> Comparer, bool IsDescending)
 {
     public static QueryOrder By<TValue>(LambdaExpression value, bool isDescending) => new(value, ValueComparer<TValue>.Instance, isDescending);
 
-    // Texts are ordered by their UTF-16 units, so all devices agree.
+    // Compares strings ordinally, so that all devices get the same order.
     private sealed class ValueComparer<TValue> : IComparer<object?>
     {
         public static readonly ValueComparer<TValue> Instance = new();
@@ -59,8 +59,8 @@ internal sealed record QueryOrder(LambdaExpression Value, IComparer<object?> Com
     }
 }
 
-/// <summary>An item that a query has found.</summary>
-/// <param name="Key">Its key.</param>
-/// <param name="Item">The item.</param>
-/// <param name="Stored">Its stored form; null in a map of the app's own.</param>
+/// <summary>An item in the result of a query.</summary>
+/// <param name="Key">The item's key.</param>
+/// <param name="Item">The deserialized item.</param>
+/// <param name="Stored">The item's stored form, or null if the map is the app's own implementation.</param>
 internal sealed record QueryMatch<T>(string Key, T Item, StoredItem? Stored);

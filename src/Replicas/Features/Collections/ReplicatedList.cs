@@ -6,7 +6,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A list over a record, see <see cref="ListMessages"/> for how.</summary>
+/// <summary>Implements <see cref="IReplicatedList{T}"/> on a record. <see cref="ListMessages"/> describes how the order is stored.</summary>
 internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 {
     private readonly NamedObject _record;
@@ -49,7 +49,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default)
     {
         if (!await _items.RemoveAsync(key, cancel).ConfigureAwait(false)) return false;
-        // The item is gone, so the call is not cancelled any more.
+        // The item is already removed, so this step ignores cancellation.
         await _record.TryApplyAsync(new ListMessages.Forget(key), MapMessages.NothingToDo, CancellationToken.None).ConfigureAwait(false);
         return true;
     }
@@ -82,7 +82,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
         let change = _items.Change(placed.Item)
         select new ListChange<T>(change.Key, placed.Index, change.Item) { Problem = change.Problem };
 
-    // The place first: a key without an item is not seen, and an item without a place would be seen elsewhere.
+    // Writes the keys into the order before the items. A key without an item is invisible, but an item without a place would appear at the end.
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)
     {
         StoredItem[] added = [.. items.Select(item => _format.Write(StoredItem.NewKey(), item))];

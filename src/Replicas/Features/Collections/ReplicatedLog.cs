@@ -5,16 +5,16 @@ using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A log of items, each one literal.</summary>
+/// <summary>Implements <see cref="IReplicatedLog{T}"/> on a log object. Each item is stored as one literal.</summary>
 internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T>
     where T : notnull
 {
     private readonly NamedObject _log = new(name, LogType.Id, LogPayloads.Create, objects, isPrivate);
 
-    /// <summary>How its items are written and read.</summary>
+    /// <summary>The serializer of the items.</summary>
     internal ItemSerializer<T> Format => format;
 
-    /// <summary>The object under the log.</summary>
+    /// <summary>The object that stores the log.</summary>
     internal NamedObject Stored => _log;
 
     public async Task<ContentHash> AppendAsync(T item, CancellationToken cancel = default)
@@ -27,7 +27,8 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(items);
-        await _log.OpenAsync(cancel).ConfigureAwait(false);   // appends that each wait for the opening could overtake one another
+        // Open the log first, because appends that each wait for it to open could overtake one another.
+        await _log.OpenAsync(cancel).ConfigureAwait(false);
         var underWay = new Queue<Task>();
         foreach (var item in items)
         {

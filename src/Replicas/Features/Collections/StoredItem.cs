@@ -6,8 +6,8 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>An item of a map. <see cref="ItemFields"/> reads it from the fields of a record, and writes it there.</summary>
-/// <param name="key">Its key.</param>
+/// <summary>An item of a map in its stored, untyped form. <see cref="ItemFields"/> reads it from the fields of a record, and writes it to them.</summary>
+/// <param name="key">The item's key.</param>
 /// <param name="itself">See <see cref="Itself"/>.</param>
 /// <param name="properties">See <see cref="Properties"/>.</param>
 internal sealed class StoredItem(string key, Literal? itself, Literal.Map properties)
@@ -15,32 +15,33 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     private readonly Literal.Map? _properties = properties;
     private readonly byte[] _text = [];
 
-    /// <param name="key">Its key.</param>
-    /// <param name="text">What <see cref="ToText()"/> has made.</param>
+    /// <param name="key">The item's key.</param>
+    /// <param name="text">The JSON text that <see cref="ToText()"/> returned.</param>
     public StoredItem(string key, byte[] text) : this(key, text[0] == '{' ? Literal.Boolean.True : LiteralReader.ReadOwn(text), Literal.Map.Empty)
     {
         if (text[0] == '{') (_properties, _text) = (null, text);
     }
 
-    /// <summary>Its key.</summary>
     public string Key { get; } = key;
 
-    /// <summary>True for an item with properties, the value for one without; null where the item is not there.</summary>
+    /// <summary>The literal true for an item with properties, or the value of an item without properties. It is null if the item does not exist.</summary>
     public Literal? Itself { get; } = itself;
 
-    /// <summary>The properties. To be written, one can be <see cref="ItemJson.Absent"/>.</summary>
+    /// <summary>The item's properties. In an item that is to be written, the value <see cref="ItemJson.Absent"/> removes a property.</summary>
     public Literal.Map Properties => _properties ?? (Literal.Map)LiteralReader.ReadOwn(_text);
 
-    /// <summary>See <see cref="ItemVersions"/>; null unless it was asked for.</summary>
+    /// <summary>The item's version (see <see cref="ItemVersions"/>), or null if the version was not requested.</summary>
     public string? Version { get; private set; }
 
-    /// <summary>Amounts that are to be added to properties when it is written.</summary>
+    /// <summary>The amounts to add to counters when the item is written.</summary>
     public IReadOnlyList<AdditionMessages.Addition> Additions { get; init; } = [];
 
     /// <summary>The JSON text of the properties.</summary>
     public ReadOnlySpan<byte> Text => _properties is null ? _text : JsonText.Write(_properties);
 
-    /// <summary>The item as JSON, a fifth of what literals take, for who keeps many: its properties, which are a map, or its value, which is none.</summary>
+    /// <summary>
+    /// Returns the item as JSON: an object of its properties, or its plain value. The text needs a fifth of the memory of literals, so caches use it.
+    /// </summary>
     public byte[] ToText()
     {
         if (_properties is null) return _text;
@@ -48,7 +49,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return JsonText.Write(hasProperties ? _properties : Itself);
     }
 
-    /// <summary>The same with some properties last: an order that counts for who reads the text, and not for who reads <see cref="Properties"/>.</summary>
+    /// <summary>Returns the item as JSON with the given properties last. The order affects readers of the text, but not <see cref="Properties"/>.</summary>
     public byte[] ToText(HashSet<string> last)
     {
         var ordered = Properties.Entries.ToArray().OrderBy(property => last.Contains(property.Key));
@@ -56,14 +57,14 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return [.. "{"u8, .. members.SkipLast(1), .. "}"u8];
     }
 
-    /// <summary>The same item with other properties.</summary>
+    /// <summary>Returns a copy with other properties.</summary>
     public StoredItem With(Literal.Map other) => new(Key, Itself, other) { Additions = Additions };
 
-    /// <summary>The same item, to be written with an addition in the place of a property's value. Without the property it begins at a start.</summary>
+    /// <summary>Returns a copy that adds an amount to a property instead of setting it. A missing property counts as <paramref name="start"/>.</summary>
     public StoredItem Adding(string property, decimal amount, decimal start = 0) =>
         new(Key, Itself, Properties.Without(property)) { Additions = [.. Additions, new(property, amount, start)] };
 
-    /// <summary>The same item with its version.</summary>
+    /// <summary>Returns a copy with the given version.</summary>
     public StoredItem WithVersion(string version)
     {
         var copy = (StoredItem)MemberwiseClone();
@@ -77,10 +78,10 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <inheritdoc cref="ItemLayout.Of"/>
     public static (string? Key, string Property) Of(string field) => ItemLayout.Of(field);
 
-    /// <summary>A key that nobody else has.</summary>
+    /// <summary>Returns a new random key.</summary>
     public static string NewKey() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
 
-    /// <summary>Why something cannot be a key; null if it can.</summary>
+    /// <summary>Returns the reason why a string cannot be a key, or null if it is a valid key.</summary>
     public static string? WhyNoKey(string key)
     {
         if (key.Length is 0 or >= RecordPayloads.NameUnitsMax)
@@ -90,12 +91,12 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return null;
     }
 
-    /// <summary>The same item, its properties spelled as in the item that is here: names that differ in case alone are one property.</summary>
+    /// <summary>Returns a copy whose property names are spelled as in the stored item, because names that differ only in case are one property.</summary>
     /// <remarks>
-    /// A property is written in both spellings if earlier versions of an app have stored it in two. Names that the item has itself stay as they are.
+    /// If earlier versions of an app have stored a property in two spellings, both are written. Names that this item has itself stay unchanged.
     /// </remarks>
-    /// <param name="names">The names that the properties have here, each of which may be asked about.</param>
-    /// <param name="isThere">Whether there is a property with a name.</param>
+    /// <param name="names">The property names that the stored item may have.</param>
+    /// <param name="isThere">Returns true if the stored item has a property with exactly this name.</param>
     public StoredItem SpelledAs(IEnumerable<string> names, Func<string, bool> isThere)
     {
         var written = Properties;
@@ -112,8 +113,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return With(Literal.Map.FromPairs([.. spelled]));
     }
 
-    /// <summary>The same item, to be written in its own spellings for who tells them apart, as a page and a dictionary do.</summary>
-    /// <param name="old">What is here. A property that it has in another spelling alone is gone.</param>
+    /// <summary>Returns a copy that keeps its own spellings when written, for case-sensitive writers such as a web page or a dictionary.</summary>
+    /// <param name="old">The stored item. If it has a written property only in another spelling, that spelling is removed.</param>
     public StoredItem InOwnSpelling(StoredItem old)
     {
         var (written, had) = (Properties, old.Properties);
@@ -123,7 +124,9 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return others.Length == 0 ? this : With(Literal.Map.FromPairs([.. written.Entries, .. others]));
     }
 
-    /// <summary>The items among the fields of a space's map. Ask another map for <see cref="MapMessages.Get"/>: its fields leave out removals.</summary>
+    /// <summary>
+    /// Returns the items in the fields of a map in a space. For other maps use <see cref="MapMessages.Get"/>, because their fields omit removals.
+    /// </summary>
     public static IEnumerable<StoredItem> From(IEnumerable<RecordField> fields) =>
         from item in fields.GroupBy(field => Of(field.Name).Key)
         where item.Key is not null
@@ -133,13 +136,13 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         where read is not null
         select read;
 
-    /// <summary>Whether a property has a value.</summary>
+    /// <summary>Returns true if a property has a value, and is not marked as absent.</summary>
     public static bool IsPresent(KeyValuePair<string, Literal> property) => !property.Value.Equals(ItemJson.Absent);
 
-    /// <summary>Whether it says this of a property: one that is absent is as one that was never there.</summary>
+    /// <summary>Returns true if a property has the given value. A missing property equals <see cref="ItemJson.Absent"/>.</summary>
     public bool Has(string property, Literal value) => value.Equals(Properties[property] ?? ItemJson.Absent);
 
-    /// <summary>The same item, to be written so that it has none of the properties given but those that it names.</summary>
+    /// <summary>Returns a copy that, when written, removes each of the given properties that this item lacks.</summary>
     public StoredItem WithoutOthers(IEnumerable<string> properties)
     {
         var lacking = properties.Where(name => !Properties.Has(name));

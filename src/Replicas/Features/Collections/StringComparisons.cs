@@ -4,11 +4,11 @@ using System.Reflection;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Keeps the string comparisons of a query in line with its order, which is ordinal.</summary>
+/// <summary>Keeps the string comparisons in a query's conditions consistent with its sort order, which is ordinal.</summary>
 /// <remarks>Paging by "names after the last one" skips items if the condition and the order disagree about "after".</remarks>
 internal static class StringComparisons
 {
-    /// <summary>An ordinal comparison in place of <c>a.CompareTo(b)</c> or <c>string.Compare(a, b)</c>. Other calls stay as they are.</summary>
+    /// <summary>Replaces <c>a.CompareTo(b)</c> or <c>string.Compare(a, b)</c> with an ordinal comparison. Returns any other call unchanged.</summary>
     public static Expression MakeOrdinal(MethodCallExpression call)
     {
         var (left, right) = call switch

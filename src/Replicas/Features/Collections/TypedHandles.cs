@@ -18,10 +18,11 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Handles of the built-in types, by their class and by an object's name.</summary>
+/// <summary>Creates the typed handles of the built-in types, from an untyped handle or from an object's name.</summary>
 internal static class TypedHandles
 {
-    /// <exception cref="ArgumentException">The class is no handle of a built-in type.</exception>
+    /// <summary>Returns the id of the built-in type that a handle class belongs to.</summary>
+    /// <exception cref="ArgumentException">The class is not the handle of a built-in type.</exception>
     public static string TypeIdOf<THandle>() => Kinds.TryGetValue(typeof(THandle), out var kind) ? kind.TypeId
         : throw new ArgumentException($"{typeof(THandle).Name} is none of {string.Join(", ", Kinds.Keys.Select(handle => handle.Name))}");
 
@@ -31,8 +32,8 @@ internal static class TypedHandles
         return (THandle)(object)new SpaceHandle(handle, await handle.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false));
     }
 
-    /// <summary>The object with a name, see <see cref="INamedObjects.OpenAsync"/>.</summary>
-    /// <exception cref="HhsException">It is of another type, or it is to be private and is open.</exception>
+    /// <summary>Opens or creates the object with a name, and returns its typed handle. See <see cref="INamedObjects.OpenAsync"/>.</summary>
+    /// <exception cref="HhsException">The object has another type, or it must be private but is not encrypted.</exception>
     public static async Task<THandle> NamedAsync<THandle>(
         INamedObjects objects, string name, Func<string, Literal.Map> create, bool isPrivate, AuthorityRules? authority, CancellationToken cancel)
     {
@@ -40,10 +41,10 @@ internal static class TypedHandles
         var found = target.Now.Object;
         var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
         bool isHere = actual.Length > 0;
-        // The type of a private object shows when this device is let in.
+        // The real type of a private object is known only after this device has become a member.
         if (isHere && actual != SealedType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(actual)}, not {type.Title}: take another name"));
-        // A handle of its own, so that the changes of an object that is here begin now, whether it is new or was found.
+        // Create a new handle, so that the change stream of an existing object starts now, whether the object was just created or was found.
         var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, Followed = isHere ? null : wanted };
         if (isPrivate) handle = handle.OnlyPrivate();
         if (isHere) await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);

@@ -5,22 +5,22 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Patterns for <see cref="EqualValues"/>: a value's JSON with marks in the place of its decimals and moments.</summary>
-/// <param name="options">The options by which items are written.</param>
+/// <summary>Builds patterns for <see cref="EqualValues"/>. A pattern is a value's JSON with markers in place of its decimals and timestamps.</summary>
+/// <param name="options">The options with which items are serialized.</param>
 internal sealed class ValuePatterns(JsonSerializerOptions options)
 {
     private JsonSerializerOptions Marking => field ??= WithMarks(options);
 
-    /// <summary>The pattern of a value; null if it has no marks.</summary>
+    /// <summary>Returns the pattern of a value, or null if the value contains no decimal or timestamp to mark.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="written">Its literal.</param>
+    /// <param name="written">The serialized value.</param>
     public Literal? Of<TValue>(TValue value, Literal written)
     {
         var pattern = ItemJson.Read(JsonSerializer.SerializeToElement(value, Marking.GetTypeInfo(typeof(TValue))), typeof(TValue).Name);
         return pattern.Equals(written) ? null : pattern;
     }
 
-    // A converter of the app's own comes first, and its spelling is compared exactly.
+    // The app's own converters take priority over the markers, so their output is compared exactly.
     private static JsonSerializerOptions WithMarks(JsonSerializerOptions options) => new(options) { Converters = { Numbers, Moments } };
 
     private static readonly Mark<decimal> Numbers = new(EqualValues.NumberMark);

@@ -7,16 +7,18 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The <see cref="VersionAttribute"/> property of a type: left out when an item is written, and put into its JSON when it is read.</summary>
+/// <summary>
+/// The <see cref="VersionAttribute"/> property of a type. It is omitted when an item is written, and inserted into the JSON when an item is read.
+/// </summary>
 internal sealed class VersionProperty(JsonPropertyInfo property)
 {
     private readonly byte[] _name = JsonText.Write((Literal)property.Name);
 
-    /// <summary>Its name in JSON.</summary>
+    /// <summary>The JSON name of the property.</summary>
     public string Name => property.Name;
 
-    /// <summary>The property of a type; null if it has none.</summary>
-    /// <exception cref="HhsException">It could not be filled, so forms would overwrite one another without a word.</exception>
+    /// <summary>Returns the version property of a type, or null if the type has none.</summary>
+    /// <exception cref="HhsException">The property cannot be filled, so forms would silently overwrite one another.</exception>
     public static VersionProperty? Of(JsonTypeInfo type)
     {
         JsonPropertyInfo[] marked = [.. type.Properties.Where(ItemOptions.Has<VersionAttribute>)];
@@ -31,7 +33,7 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
         return new(only);
     }
 
-    /// <summary>A modifier for System.Text.Json, by which no version is written, also of an item inside another.</summary>
+    /// <summary>Modifies the JSON metadata of a type so that its version is never serialized, even in an item nested in another item.</summary>
     public static void LeaveOut(JsonTypeInfo type)
     {
         foreach (var marked in type.Properties.Where(each => each.PropertyType == typeof(string) && each.Has<VersionAttribute>()))
@@ -41,20 +43,22 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
         }
     }
 
-    /// <summary>The version that an item has.</summary>
+    /// <summary>Returns the version in a deserialized item.</summary>
     public string? In(object item) => (string?)property.Get!(item);
 
-    /// <summary>The JSON of an item with a version. It stands last, and so overrides a property that another program has stored under its name.</summary>
+    /// <summary>
+    /// Appends the version to an item's JSON. It comes last, so it overrides a property that another program has stored under the same name.
+    /// </summary>
     public byte[] Into(ReadOnlySpan<byte> item, string? version) =>
         [.. item[..^1], .. item.Length > 2 ? ","u8 : [], .. _name, (byte)':', .. version is null ? "null"u8 : JsonText.Write((Literal)version), (byte)'}'];
 
-    /// <summary>The refusal of a place where the property would not be filled.</summary>
+    /// <summary>Creates the exception for a collection that cannot fill the property.</summary>
     public HhsException Refused(string why) => Refused(property, why);
 
     private static HhsException Refused(JsonPropertyInfo marked, string why) =>
         new(new(RejectCode.InvalidOperation, $"{marked.DeclaringType.Name}.{marked.Name} is a [Version], which {why}"));
 
-    /// <summary>Skips a value of another kind: an earlier version of the app may have stored a number under the name.</summary>
+    /// <summary>Reads any value other than a string as null, because an earlier version of the app may have stored a number under the name.</summary>
     private sealed class TextOrNull : JsonConverter<string>
     {
         public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

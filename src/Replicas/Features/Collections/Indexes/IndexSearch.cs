@@ -1,9 +1,10 @@
 namespace Hhs.Actors.Collections;
 
-/// <summary>One run of a query: the index that it needs, and the walk through it.</summary>
+/// <summary>One run of a query. It chooses the columns of the index that the query needs, and scans that index.</summary>
 /// <remarks>
-/// The index has the properties that are compared for equality, then those of the order. Without an order it ends with a property that has bounds.
-/// So the answer lies in one stretch of rows, or in one for each value of a list. All other conditions are tried on the rows of these stretches.
+/// The index starts with the properties that are compared for equality, followed by the sort keys.
+/// Without sort keys, it ends with a property that has a range condition, if there is one.
+/// So the result lies in one range of rows, or in one range for each value of an "in" list. The other conditions are evaluated on those rows.
 /// </remarks>
 internal sealed class IndexSearch
 {
@@ -14,7 +15,7 @@ internal sealed class IndexSearch
     private readonly ItemCondition[] _others;
     private readonly int _wanted;
     private readonly SortKey _scratch = new();
-    private IndexRow? _last;   // of the answer so far, once that is long enough
+    private IndexRow? _last;   // The last row of the result so far. It is set once the result has enough rows.
 
     public IndexSearch(ItemQuery query)
     {
@@ -30,23 +31,24 @@ internal sealed class IndexSearch
             else others.Add(condition);
         }
         _others = [.. others];
-        _equal.Sort(static (a, b) => string.CompareOrdinal(a.Field.Id, b.Field.Id));   // the order of conditions makes no other index
+        // Sort the conditions, so that the same conditions in another order use the same index.
+        _equal.Sort(static (a, b) => string.CompareOrdinal(a.Field.Id, b.Field.Id));
         var columns = _equal.ConvertAll(static condition => new ItemOrder(condition.Field));
         columns.AddRange(query.OrderBy);
         if (!IsInOrder) columns.Add(new(bounded!));
         Columns = [.. columns];
     }
 
-    /// <summary>The columns of the index.</summary>
+    /// <summary>The columns of the index that the query needs.</summary>
     public ItemOrder[] Columns { get; }
 
-    /// <summary>The answer.</summary>
+    /// <summary>The matching rows, in order.</summary>
     public List<IndexRow> Found { get; } = [];
 
-    /// <summary>Items that may belong into the answer: only the app can tell.</summary>
+    /// <summary>The rows that may match, but that only the app can evaluate.</summary>
     public List<IndexRow> Undecided { get; } = [];
 
-    // Whether the rows of a stretch are in the order of the answer.
+    // True if the rows of a scanned range are already in the order of the result.
     private bool IsInOrder => _query.OrderBy.Length > 0 || _bounds.Count == 0;
 
     private bool IsMerged => _list is not null || !IsInOrder;

@@ -2,15 +2,15 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Ways to compare a property. Those by order hold only among values of one kind, and never for null.</summary>
+/// <summary>The comparison operators of a condition. An ordering comparison holds only between values of the same kind, and never for null.</summary>
 internal enum ItemTest { Equal, NotEqual, Less, AtMost, Greater, AtLeast, In, StartsWith }
 
 /// <summary>A comparison of one property with given values.</summary>
 internal sealed class ItemCondition
 {
     /// <param name="field">The property.</param>
-    /// <param name="test">The comparison.</param>
-    /// <param name="values">As <see cref="SortKey"/> writes them: any number for <see cref="ItemTest.In"/>, else one.</param>
+    /// <param name="test">The comparison operator.</param>
+    /// <param name="values">The operands in the encoding of <see cref="SortKey"/>: any number for <see cref="ItemTest.In"/>, and otherwise one.</param>
     public ItemCondition(ItemField field, ItemTest test, byte[][] values)
     {
         (Field, Test) = (field, test);
@@ -24,10 +24,10 @@ internal sealed class ItemCondition
 
     public ItemTest Test { get; }
 
-    /// <summary>The values, sorted, each once.</summary>
+    /// <summary>The operands, sorted and without duplicates.</summary>
     public byte[][] Values { get; }
 
-    /// <summary>Whether it holds for the values between two bounds, and for no others.</summary>
+    /// <summary>True if the condition holds for exactly the values between two bounds.</summary>
     public bool IsRange => Test switch
     {
         ItemTest.Equal or ItemTest.NotEqual or ItemTest.In => false,
@@ -35,15 +35,15 @@ internal sealed class ItemCondition
         _ => Values[0][0] != (byte)SortKey.Kind.Null,
     };
 
-    /// <summary>The lower bound of a range: values begin with it, or with greater bytes.</summary>
+    /// <summary>The lower bound of the range. Matching values start with these bytes or with greater bytes.</summary>
     public ReadOnlySpan<byte> Low => Test is ItemTest.Less or ItemTest.AtMost ? Values[0].AsSpan(0, 1) : Bound;
 
-    /// <summary>The upper bound of a range: values begin with it, or with lesser bytes.</summary>
+    /// <summary>The upper bound of the range. Matching values start with these bytes or with smaller bytes.</summary>
     public ReadOnlySpan<byte> High => Test is ItemTest.Greater or ItemTest.AtLeast ? Values[0].AsSpan(0, 1) : Bound;
 
     private ReadOnlySpan<byte> Bound => Test == ItemTest.StartsWith ? Values[0].AsSpan(..^1) : Values[0];
 
-    /// <summary>A condition of a web page.</summary>
+    /// <summary>Creates a condition from the untyped values of a web page's query.</summary>
     public static ItemCondition Of(ItemField field, ItemTest test, params Literal[] values)
     {
         var key = new SortKey();
@@ -57,7 +57,7 @@ internal sealed class ItemCondition
         return new(field, test, keys);
     }
 
-    /// <summary>Whether all of some conditions hold for an item; null if only the app can tell.</summary>
+    /// <summary>Returns true if an item's JSON meets all conditions, false if it fails one, and null if only the app can decide.</summary>
     public static bool? AllHold(ItemCondition[] conditions, byte[] item, SortKey scratch)
     {
         bool isSure = true;

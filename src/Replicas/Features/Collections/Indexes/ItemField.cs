@@ -2,12 +2,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A property that a query is about, as a web page sees it: the spelling counts, and a missing one is null.</summary>
+/// <summary>A queried property with the semantics of a web page: its name is case-sensitive, and a missing property is null.</summary>
 internal class ItemField
 {
-    private readonly byte[][] _names = [];   // as they stand in an item's text, with quotes and colon
+    private readonly byte[][] _names = [];   // The names of the path as they appear in an item's JSON, with quotes and colon.
 
-    /// <param name="path">The property's name, after those of the records that it is nested in.</param>
+    /// <param name="path">The names of the enclosing objects, followed by the name of the property.</param>
     public ItemField(string[] path)
     {
         _names = new byte[path.Length][];
@@ -20,10 +20,10 @@ internal class ItemField
 
     protected ItemField(string id) => Id = id;
 
-    /// <summary>The same text for all fields that read the same: their queries share indexes.</summary>
+    /// <summary>An id that is equal for all fields that read the same values, so that their queries share indexes.</summary>
     public string Id { get; } = "";
 
-    /// <summary>Adds the value that an item has; false if only the app can tell.</summary>
+    /// <summary>Appends the property's value in an item's JSON to a sort key. Returns false if only the app can determine the value.</summary>
     public virtual bool TryAdd(ReadOnlySpan<byte> item, SortKey key)
     {
         foreach (byte[] name in _names)
@@ -41,7 +41,7 @@ internal class ItemField
     {
         int at = json[0] == '{' ? json.IndexOf(name) : -1;
         if (at < 0) return default;
-        // Two searches cost far less than a walk where code is interpreted. A quote between a comma and a letter begins a string.
+        // In interpreted code, two searches are much cheaper than enumerating the members. A quote between a comma and a letter always starts a string.
         bool isOwn = json[at - 1] is (byte)',' or (byte)'{' && char.IsAsciiLetter((char)name[1]) && !json[1..at].Contains((byte)'{');
         if (isOwn) return json.Slice(at + name.Length, JsonMembers.EndOf(json[(at + name.Length)..]));
         var members = new JsonMembers(json);

@@ -2,20 +2,20 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The items of a map, sorted by some properties and then by their keys.</summary>
+/// <summary>An index of a map's items, sorted by some properties and then by key.</summary>
 /// <remarks>
-/// A change is only noted. The next query that uses the index brings it up to date, so writes do not wait for indexes.
-/// The code that makes a row is optimized at once: the first index is done before tiered compilation would get to it.
+/// A change only marks its item as outdated. The next query that uses the index updates it, so writes never wait for indexes.
+/// The code that builds a row is optimized immediately, because the first index is complete before tiered compilation would optimize that code.
 /// </remarks>
 internal sealed class ItemIndex
 {
     private readonly ItemOrder[] _columns;
     private readonly SortKey _scratch = new();
-    // The texts by which changed items are still sorted, by their keys. Empty: it was not there.
+    // The old JSON text by which each changed item is still sorted, by key. An empty text means that the item did not exist.
     private readonly Dictionary<string, byte[]?> _outdated = new(StringComparer.Ordinal);
 
-    /// <param name="columns">The properties.</param>
-    /// <param name="texts">The text of every item; an empty one for an item that is gone.</param>
+    /// <param name="columns">The properties to sort by.</param>
+    /// <param name="texts">The JSON text of every item by key. The text of a removed item is empty.</param>
     public ItemIndex(ItemOrder[] columns, Dictionary<string, byte[]?> texts)
     {
         _columns = columns;
@@ -31,10 +31,10 @@ internal sealed class ItemIndex
 
     public SortedRows Rows { get; }
 
-    /// <summary>The texts of items whose place only the app can tell, by their keys.</summary>
+    /// <summary>The JSON texts of the items whose sort position only the app can determine, by key.</summary>
     public Dictionary<string, byte[]?> Undecided { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Number of items that have changed since the last query.</summary>
+    /// <summary>The number of items that have changed since the last query that used this index.</summary>
     public int OutdatedCount => _outdated.Count;
 
     public bool IsBy(ItemOrder[] columns)
@@ -45,7 +45,7 @@ internal sealed class ItemIndex
         return true;
     }
 
-    /// <summary>Notes that an item changes. The text that it had is null only if it has been noted already.</summary>
+    /// <summary>Marks an item as changed. Its previous text may be null only if the item is already marked.</summary>
     public void Outdate(string key, byte[]? before) => _outdated.TryAdd(key, before);
 
     public void Refresh(Func<string, byte[]> textOf)

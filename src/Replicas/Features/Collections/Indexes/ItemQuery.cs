@@ -2,17 +2,17 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A query over the items of a map. It is data, since the map can be at another node.</summary>
-/// <param name="Where">Conditions, all of which must hold.</param>
-/// <param name="OrderBy">The order. Items that it cannot tell apart are ordered by their keys.</param>
-/// <param name="Skip">Number of items to leave out.</param>
-/// <param name="Take">Most items in the answer.</param>
+/// <summary>A query over the items of a map. It is plain data, because the map can live on another node.</summary>
+/// <param name="Where">The conditions, all of which must hold.</param>
+/// <param name="OrderBy">The sort keys. Ties are ordered by item key.</param>
+/// <param name="Skip">The number of items to skip.</param>
+/// <param name="Take">The maximum number of items in the result.</param>
 internal record ItemQuery(ItemCondition[] Where, ItemOrder[] OrderBy, int Skip = 0, int Take = int.MaxValue)
 {
-    /// <summary>The place in the order after which the answer begins, see <see cref="RowOf"/>; null to begin with the first item.</summary>
+    /// <summary>The sort position after which the result starts (see <see cref="RowOf"/>), or null to start with the first item.</summary>
     public virtual IndexRow? After => null;
 
-    /// <summary>The place of an item in the order, given how to add its value for each part of <see cref="OrderBy"/>.</summary>
+    /// <summary>Builds the sort position of an item. The callback appends the item's value for each index of <see cref="OrderBy"/>.</summary>
     public IndexRow RowOf(string key, Action<int, SortKey> add)
     {
         var sort = new SortKey();
@@ -25,11 +25,11 @@ internal record ItemQuery(ItemCondition[] Where, ItemOrder[] OrderBy, int Skip =
         return new(sort.Bytes.ToArray(), key, []);
     }
 
-    /// <summary>Whether a place in the order comes after <see cref="After"/>.</summary>
+    /// <summary>Returns true if a sort position comes after <see cref="After"/>, or if that is null.</summary>
     public bool Follows(IndexRow row) => After is null || IndexRow.Compare(row, After) > 0;
 
-    /// <summary>The reason to refuse it; null if there is none.</summary>
-    /// <param name="isLive">Whether it is to be asked again after each change.</param>
+    /// <summary>Returns the reason to refuse the query, or null if it is valid.</summary>
+    /// <param name="isLive">True if the query will run again after each change.</param>
     public Reject? WhyNot(bool isLive = false)
     {
         if (Skip < 0 || Take < 0) return new(RejectCode.InvalidOperation, "a query cannot skip or take fewer than 0 items");
@@ -48,11 +48,13 @@ internal record ItemQuery(ItemCondition[] Where, ItemOrder[] OrderBy, int Skip =
     public const int LiveItemsMax = 1_000;
 }
 
-/// <summary>A query that continues after an item. It is a type of its own, so that other queries keep their bytes in a cluster of two releases.</summary>
+/// <summary>
+/// A query that continues after an item. It is a separate type, so that other queries keep their wire format in a cluster that mixes two releases.
+/// </summary>
 internal sealed record NextItems(ItemQuery Query, IndexRow Last) : ItemQuery(Query.Where, Query.OrderBy, Query.Skip, Query.Take)
 {
     public override IndexRow? After => Last;
 }
 
-/// <summary>A property by which a query or an index is ordered.</summary>
+/// <summary>A property by which a query or an index is sorted, with the direction.</summary>
 internal sealed record ItemOrder(ItemField Field, bool IsDescending = false);

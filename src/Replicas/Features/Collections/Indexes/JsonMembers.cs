@@ -3,12 +3,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Members of a JSON object that <see cref="JsonText"/> has written, without making anything of them. Any other value has none.</summary>
+/// <summary>Enumerates the members of a JSON object that <see cref="JsonText"/> wrote, without parsing them. Any other value has no members.</summary>
 internal ref struct JsonMembers(ReadOnlySpan<byte> json)
 {
-    private ReadOnlySpan<byte> _rest = json[0] == '{' ? json[1..] : [];   // from the next name on
+    private ReadOnlySpan<byte> _rest = json[0] == '{' ? json[1..] : [];   // The text from the next member's name onwards.
 
-    /// <summary>The texts of the next member: its name, with the quotes, and its value.</summary>
+    /// <summary>Reads the JSON text of the next member's name, with its quotes, and of its value. Returns false at the end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryNext(out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
@@ -21,13 +21,13 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
         return true;
     }
 
-    /// <summary>Whether a value is what stands for null.</summary>
+    /// <summary>Returns true if a value is the marker that represents null.</summary>
     public static bool IsNull(ReadOnlySpan<byte> value) => value[0] == '{' && value.SequenceEqual("""{"null":true}"""u8);
 
-    /// <summary>The text that a JSON string means.</summary>
+    /// <summary>Decodes a JSON string.</summary>
     public static string TextOf(ReadOnlySpan<byte> value) => ((Literal.String)LiteralReader.ReadOwn(value)).Value;
 
-    /// <summary>Where the value ends that the text begins with.</summary>
+    /// <summary>Returns the length in bytes of the JSON value at the start of the text.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int EndOf(ReadOnlySpan<byte> json)
     {
@@ -39,7 +39,7 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
                 case (byte)'{' or (byte)'[': depth++; break;
                 case (byte)'}' or (byte)']': depth--; break;
                 case (byte)'"':
-                    // A search with vectors pays only in a long text, above all in a browser.
+                    // A vectorized search pays off only in a long string, especially in a browser.
                     for (int far = at + 32; json[at] != '"'; at += json[at] == '\\' ? 2 : 1)
                         if (at > far && json[at] != '\\') at += json[at..].IndexOfAny((byte)'"', (byte)'\\') - 1;
                     at++;

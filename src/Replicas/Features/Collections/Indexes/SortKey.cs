@@ -5,17 +5,19 @@ using System.Text;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Buffer for values as bytes whose order is that of the values, so that an index compares nothing but bytes.</summary>
-/// <remarks>A value is its kind, and then bytes that say where they end. So no value begins with another, and several can follow each other.</remarks>
+/// <summary>A buffer that encodes values as bytes with the same sort order, so that an index only compares bytes.</summary>
+/// <remarks>
+/// An encoded value is its kind, followed by self-delimiting bytes. So no value is a prefix of another, and several values can be concatenated.
+/// </remarks>
 internal sealed class SortKey
 {
     private byte[] _bytes = new byte[64];
     private int _length;
 
-    /// <summary>Kinds of values, in their order.</summary>
+    /// <summary>The kinds of values, in sort order.</summary>
     public enum Kind : byte
     {
-        /// <summary>A property of a nested record that is null: no condition holds for it.</summary>
+        /// <summary>The property belongs to a nested object that is null. No condition holds for such a property.</summary>
         Unreachable,
         Null,
         Truth,
@@ -35,7 +37,7 @@ internal sealed class SortKey
 
     public void Add(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Room(bytes.Length));
 
-    /// <summary>Adds a value by its JSON text, as a web page sees it.</summary>
+    /// <summary>Appends a value from its JSON text, with the semantics of a web page.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddJson(ReadOnlySpan<byte> json)
     {
@@ -62,17 +64,18 @@ internal sealed class SortKey
     {
         Add(double.IsNaN(number) ? Kind.NotANumber : Kind.Number);
         if (double.IsNaN(number)) return;
-        long bits = number == 0 ? 0 : BitConverter.DoubleToInt64Bits(number);   // -0 is 0
+        long bits = number == 0 ? 0 : BitConverter.DoubleToInt64Bits(number);   // Negative zero is encoded as zero.
         BinaryPrimitives.WriteInt64BigEndian(Room(sizeof(long)), bits < 0 ? ~bits : bits | long.MinValue);
     }
 
-    /// <summary>Adds UTF-8, in the order of its UTF-16 units.</summary>
+    /// <summary>Appends UTF-8 text, encoded so that it sorts by UTF-16 units.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddText(Kind kind, ReadOnlySpan<byte> utf8)
     {
         var room = Room(utf8.Length + 2);
         room[0] = (byte)kind;
-        // Each byte is one more, since 0 is the end. In UTF-16, U+E000 to U+FFFF come after the surrogate pairs, whose first bytes are F0 to F4.
+        // Each byte is incremented, because 0 terminates the text.
+        // In UTF-16, U+E000 to U+FFFF sort after the surrogate pairs, so their lead bytes EE and EF move above F0 to F4.
         for (int i = 0; i < utf8.Length; i++)
         {
             int unit = utf8[i];
@@ -81,13 +84,13 @@ internal sealed class SortKey
         room[^1] = 0;
     }
 
-    /// <summary>Reverses the order of the values from an offset on.</summary>
+    /// <summary>Inverts the bytes from an offset onwards, which reverses the sort order of those values.</summary>
     public void Invert(int from)
     {
         for (int i = from; i < _length; i++) _bytes[i] = (byte)~_bytes[i];
     }
 
-    /// <summary>Adds bytes that the caller fills.</summary>
+    /// <summary>Appends space for some bytes, and returns it for the caller to fill.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Span<byte> Room(int count)
     {
@@ -96,7 +99,7 @@ internal sealed class SortKey
         return new(_bytes, _length - count, count);
     }
 
-    // Most numbers are small and whole, and the general parser is slow where code is interpreted.
+    // Parses small integers directly, because they are common and the general parser is slow in interpreted code.
     private static double NumberOf(ReadOnlySpan<byte> json)
     {
         long whole = 0;

@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 namespace Hhs.Actors.Collections;
 
 /// <summary>An item in an index.</summary>
-/// <param name="sort">Its values in the index's columns, see <see cref="SortKey"/>.</param>
-/// <param name="key">Its key.</param>
-/// <param name="text">Its JSON text, shared with the map.</param>
+/// <param name="sort">The item's values in the columns of the index, encoded by <see cref="SortKey"/>.</param>
+/// <param name="key">The item's key.</param>
+/// <param name="text">The item's JSON text, which is shared with the map's cache.</param>
 internal sealed class IndexRow(byte[] sort, string key, byte[] text)
 {
     public readonly byte[] Sort = sort;
@@ -21,11 +21,13 @@ internal sealed class IndexRow(byte[] sort, string key, byte[] text)
     }
 }
 
-/// <summary>Sorted rows in blocks, like the leaves of a B-tree: a change moves the rows of one block.</summary>
-/// <remarks>A place is the number of a block in the upper half of a <see cref="long"/>, and that of a row in the lower. It is good until a change.</remarks>
+/// <summary>Sorted rows in blocks, like the leaves of a B-tree, so that a change shifts only the rows of one block.</summary>
+/// <remarks>
+/// A position is a <see cref="long"/> with the block number in its upper half and the row number in its lower half. It is valid until the next change.
+/// </remarks>
 internal sealed class SortedRows
 {
-    private readonly List<List<IndexRow>> _blocks = [];   // none is empty
+    private readonly List<List<IndexRow>> _blocks = [];   // No block is empty.
 
     public SortedRows(List<IndexRow> rows)
     {
@@ -37,14 +39,16 @@ internal sealed class SortedRows
 
     public long After(long place) => (int)place + 1 < _blocks[(int)(place >> 32)].Count ? place + 1 : ((place >> 32) + 1) << 32;
 
-    /// <summary>The place of the first row that begins with some bytes or with greater ones; with greater ones alone if <paramref name="isPast"/>.</summary>
+    /// <summary>
+    /// Returns the position of the first row that starts with the bound or with greater bytes. <paramref name="isPast"/> excludes the bound itself.
+    /// </summary>
     public long Seek(byte[] bound, bool isPast) => FirstNot(row =>
     {
         int order = row.Sort.AsSpan(0, Math.Min(bound.Length, row.Sort.Length)).SequenceCompareTo(bound);
         return isPast ? order <= 0 : order < 0;
     });
 
-    /// <summary>The place of the first row that comes after one, which need not be there.</summary>
+    /// <summary>Returns the position of the first row after the given row, which need not be in the index.</summary>
     public long Past(IndexRow row) => FirstNot(other => IndexRow.Compare(other, row) <= 0);
 
     public void Add(IndexRow row)
@@ -59,7 +63,7 @@ internal sealed class SortedRows
         _blocks.Insert(number + 1, block.GetRange(BlockRowsMax / 2, block.Count - (BlockRowsMax / 2)));
     }
 
-    /// <summary>Removes the row with the same values and key, which must be there.</summary>
+    /// <summary>Removes the row with the same values and key, which must exist.</summary>
     public void Remove(IndexRow row)
     {
         long place = PlaceOf(row);

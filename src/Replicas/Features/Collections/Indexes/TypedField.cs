@@ -3,12 +3,14 @@ using System.Text;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A property that a query is about, as an app's type reads it.</summary>
-/// <remarks>It answers only where it is certain. The app reads all other items itself, so that the answer is that of the type.</remarks>
-/// <param name="steps">The way from the item to the property.</param>
-/// <param name="kind">The kind of its type.</param>
-/// <param name="listed">For <see cref="ValueKind.Listed"/>: the JSON of each value, followed by its <see cref="SortKey"/>.</param>
-/// <param name="zone">Id of the app's time zone.</param>
+/// <summary>A queried property with the semantics of the app's .NET type.</summary>
+/// <remarks>
+/// It yields a value only if that value is certain. The app deserializes all other items itself, so the result always agrees with the type.
+/// </remarks>
+/// <param name="steps">The path from the item to the property.</param>
+/// <param name="kind">The kind of the property's type.</param>
+/// <param name="listed">For <see cref="ValueKind.Listed"/>, the JSON of each possible value, followed by its <see cref="SortKey"/>.</param>
+/// <param name="zone">The id of the app's time zone.</param>
 internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone) : ItemField(IdOf(steps, kind, listed, zone))
 {
     /// <inheritdoc/>
@@ -52,7 +54,7 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
         return known is not null;
     }
 
-    // Answers in how many spellings the name is there.
+    // Returns the number of members that have the name, ignoring case.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int Find(ReadOnlySpan<byte> json, string name, out ReadOnlySpan<byte> found)
     {
@@ -86,8 +88,8 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
     }
 }
 
-/// <summary>One name on the way to a property.</summary>
-/// <param name="Names">The present name, then the former ones. Case does not count.</param>
-/// <param name="IfMissing">The <see cref="SortKey"/> of the property in an item without these names; null if that depends on the item.</param>
-/// <param name="IfNull">The same for an item that has null here.</param>
+/// <summary>One step of the path from an item to a property.</summary>
+/// <param name="Names">The current name, then the former names. They are case-insensitive.</param>
+/// <param name="IfMissing">The property's <see cref="SortKey"/> in an item that has none of these names, or null if that depends on the item.</param>
+/// <param name="IfNull">The property's sort key in an item that has null at this step, or null if that depends on the item.</param>
 internal sealed record FieldStep(string[] Names, byte[]? IfMissing, byte[]? IfNull);

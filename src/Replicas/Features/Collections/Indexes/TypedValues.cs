@@ -8,13 +8,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The .NET types by which an index can sort. <see cref="Listed"/> is for those whose values can be listed: truths and enums.</summary>
+/// <summary>The kinds of .NET types that an index can sort by. <see cref="Listed"/> means Booleans and enums, whose values can be enumerated.</summary>
 internal enum ValueKind { Text, Listed, Exact, Double, Single, DateTime, DateTimeOffset, DateOnly, TimeSpan, Guid }
 
-/// <summary>Values of .NET types in a <see cref="SortKey"/>, in the order of their own comparison.</summary>
+/// <summary>Encodes .NET values into a <see cref="SortKey"/>, so that the bytes sort as the values do.</summary>
 internal static class TypedValues
 {
-    /// <summary>The kind of a type that is not nullable; null if indexes do not know it.</summary>
+    /// <summary>Returns the kind of a non-nullable type, or null if indexes do not support the type.</summary>
     public static ValueKind? KindOf(Type type) => Type.GetTypeCode(type) switch
     {
         _ when type.IsEnum || type == typeof(bool) => ValueKind.Listed,
@@ -30,7 +30,7 @@ internal static class TypedValues
         _ => null,
     };
 
-    /// <summary>The bytes of a value to compare with; null for one that needs C#'s own comparison.</summary>
+    /// <summary>Encodes the operand of a comparison. Returns null for NaN and for a string with a lone surrogate, which only C# can compare.</summary>
     public static byte[]? OperandOf(object? value, SortKey scratch)
     {
         if (value is double.NaN or float.NaN || (value is string text && Surrogates.FirstLone(text) >= 0)) return null;
@@ -39,7 +39,7 @@ internal static class TypedValues
         return scratch.Bytes.ToArray();
     }
 
-    /// <summary>Adds a value of a type that has a kind.</summary>
+    /// <summary>Appends a value to a sort key. Its type must have a <see cref="ValueKind"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Add(object? value, SortKey key)
     {
@@ -63,14 +63,14 @@ internal static class TypedValues
         }
     }
 
-    /// <summary>The value that System.Text.Json reads from some JSON, if it reads one; null where that is not certain.</summary>
+    /// <summary>Returns the value that System.Text.Json would read from some JSON, if it can read it. Returns null if the value is not certain.</summary>
     /// <param name="kind">The kind of the property.</param>
-    /// <param name="json">The JSON.</param>
-    /// <param name="isSameZone">Whether the app has this machine's time zone, on which the meaning of some times depends.</param>
+    /// <param name="json">The JSON text.</param>
+    /// <param name="isSameZone">True if the app has this machine's time zone, on which the meaning of some times depends.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static object? Read(ValueKind kind, ReadOnlySpan<byte> json, bool isSameZone)
     {
-        var bare = json[0] == '"' ? json[1..^1] : json;   // numbers may be stored as texts
+        var bare = json[0] == '"' ? json[1..^1] : json;   // Numbers may be stored as strings.
         return kind switch
         {
             ValueKind.Exact => Utf8Parser.TryParse(bare, out decimal number, out int used) && used == bare.Length ? number : null,
@@ -98,7 +98,7 @@ internal static class TypedValues
         BinaryPrimitives.WriteInt64BigEndian(key.Room(sizeof(long)), ticks ^ long.MinValue);
     }
 
-    // The sign, the whole part, and the fraction in units of 10^-28: so 1.10 and 1.1 have the same bytes.
+    // Encodes the sign, the integer part, and the fraction in units of 10^-28, so that 1.10 and 1.1 have the same bytes.
     private static void AddExact(decimal number, SortKey key)
     {
         key.Add(SortKey.Kind.Number);
@@ -121,5 +121,5 @@ internal static class TypedValues
     }
 
     private const int GuidBytes = 16;
-    private const int DayBytes = 11;   // "2026-12-24, with its quote
+    private const int DayBytes = 11;   // The length of the opening quote and a date such as 2026-12-24.
 }

@@ -5,8 +5,8 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A source that follows the batches of a map, list or log, and resumes from the version of the last batch.</summary>
-/// <param name="stored">The object under the collection; null for an app's own implementation, which is read from the start each time.</param>
+/// <summary>A source that follows the change batches of a map, list or log, and resumes from the version of the last batch.</summary>
+/// <param name="stored">The object that stores the collection. It is null for an app's own implementation, which is read from the start each time.</param>
 /// <param name="delta">The delta from which the collection makes its batches.</param>
 internal abstract class LiveBatchSource<T, TChange>(NamedObject? stored, IObjectDelta delta) : LiveSource<T>
 {
@@ -19,7 +19,7 @@ internal abstract class LiveBatchSource<T, TChange>(NamedObject? stored, IObject
         {
             _version = null;
             Clear();
-            // An empty collection has no first batch. The same holds for a joined one that has not arrived, or whose key is missing.
+            // An empty collection has no first batch. Neither has a joined collection that has not arrived, or whose encryption key is missing.
             hasChanges = await NamedObject.OrDefaultAsync(CountAsync(cancel)).ConfigureAwait(false) > 0;
             if (hasChanges == false) order.ReplaceAll([]);
         }
@@ -36,13 +36,13 @@ internal abstract class LiveBatchSource<T, TChange>(NamedObject? stored, IObject
 
     protected abstract IAsyncEnumerable<ChangeBatch<TChange>> ChangesSinceAsync(string? version, CancellationToken cancel);
 
-    /// <summary>Forgets all items, because the next batch has them all.</summary>
+    /// <summary>Forgets all items, because the next batch contains every item.</summary>
     protected abstract void Clear();
 
     /// <summary>Applies a batch. At the first batch, the order may still have entries that this source does not know.</summary>
     protected abstract ValueTask ApplyAsync(IReadOnlyList<TChange> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel);
 
-    // Returns null if there is no version to resume from.
+    // Returns whether the collection has changed since the last batch, or null if there is no version to resume from.
     private async Task<bool?> HasChangesAsync(CancellationToken cancel)
     {
         if (stored is null || string.IsNullOrEmpty(_version)) return null;
@@ -54,7 +54,7 @@ internal abstract class LiveBatchSource<T, TChange>(NamedObject? stored, IObject
         }
         catch (HhsException)
         {
-            return null;   // after a join, the version belongs to another object; a lasting failure recurs in the count
+            return null;   // After a join, the version belongs to another object. A lasting failure is thrown again when the caller counts the items.
         }
     }
 }

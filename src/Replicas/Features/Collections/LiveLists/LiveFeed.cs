@@ -4,16 +4,16 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>One attempt to follow a collection. It reads changes on the thread pool, and merges them until the UI thread takes them.</summary>
 /// <remarks>
-/// A write can return before its change reaches a subscriber. So a waiter makes the feed resume its source, whose first step has all stored changes.
-/// All members are thread-safe.
+/// A write can return before its change reaches a subscriber. So <see cref="WhenCurrentAsync"/> interrupts and resumes the source,
+/// whose first step then includes all stored changes. All members are thread-safe.
 /// </remarks>
 internal sealed class LiveFeed<T>
 {
     private readonly Lock _lock = new();
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TaskCompletionSource? _nextWaiter;   // shared by all who called since the source was last resumed
-    private CancellationTokenSource? _interrupt;   // null during the first step, so that frequent waiters cannot prevent progress
+    private TaskCompletionSource? _nextWaiter;   // All callers of WhenCurrentAsync since the source was last resumed share this task.
+    private CancellationTokenSource? _interrupt;   // This is null during the source's first step, so that frequent waiters cannot prevent progress.
     private LiveUpdate<T>? _pending;
 
     /// <summary>Follows a source until the source ends or fails.</summary>
@@ -33,7 +33,7 @@ internal sealed class LiveFeed<T>
     /// <summary>Waits until an update may be pending. Returns false after the last one.</summary>
     public Task<bool> WaitAsync() => _signal.Reader.WaitToReadAsync().AsTask();
 
-    /// <summary>Takes the pending update; null if there is none.</summary>
+    /// <summary>Takes the pending update, or returns null if there is none.</summary>
     public LiveUpdate<T>? Take()
     {
         lock (_lock)
@@ -58,11 +58,11 @@ internal sealed class LiveFeed<T>
         await first.ConfigureAwait(false);
     }
 
-    /// <summary>Fails all present and later waiters.</summary>
+    /// <summary>Fails all current and future waiters.</summary>
     public void End(Exception failure)
     {
         _ended.TrySetException(failure);
-        _ = _ended.Task.Exception;   // most feeds have no waiter, and the failure must not count as unobserved
+        _ = _ended.Task.Exception;   // Observe the exception, because most feeds have no waiter and it would be reported as unobserved.
     }
 
     // Returns true if a waiter has interrupted the source.

@@ -10,10 +10,10 @@ public sealed class LiveItem<T> : INotifyPropertyChanged
 
     internal LiveItem(LiveEntry<T> entry) => _entry = entry;
 
-    /// <summary>The item's key. In a log, it is the item's id.</summary>
+    /// <summary>The item's key. For a log, it is the item's id.</summary>
     public string Key => _entry.Key;
 
-    /// <summary>The item as it is now. Change it through its collection.</summary>
+    /// <summary>The current state of the item. To change it, write to its collection.</summary>
     public T Item => _entry.Item;
 
     /// <inheritdoc/>
@@ -28,7 +28,7 @@ public sealed class LiveItem<T> : INotifyPropertyChanged
     }
 }
 
-/// <summary>One state of an item. An item that has not changed keeps its entry.</summary>
+/// <summary>One state of an item in a live list. An unchanged item keeps the same entry object.</summary>
 internal class LiveEntry<T>(string key, T item)
 {
     public string Key => key;
@@ -36,27 +36,30 @@ internal class LiveEntry<T>(string key, T item)
     public T Item => item;
 }
 
-/// <summary>A list that views bind to, and that follows its collection. Dispose of it with its view. Source: docs/devices.md.</summary>
+/// <summary>An observable list for data binding that follows a replicated collection. Dispose of it with its view. Source: docs/devices.md.</summary>
 /// <remarks>
-/// It changes in the synchronization context that made it: one row at a time, and by one Reset if more than 100 rows come, go or move.
+/// The list raises its events in the synchronization context in which it was created.
+/// It raises one event for each row, or a single Reset if more than 100 rows are added, removed or moved at once.
 /// Reading, sorting and comparing run on the thread pool. Changes that arrive while the context is busy are merged into one batch.
 /// </remarks>
 public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDisposable
 {
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile LiveFeed<T> _feed = new();   // of the present or the next attempt
+    private volatile LiveFeed<T> _feed = new();   // The feed of the current attempt, or of the next one after a failure.
 
     internal LiveList(Func<LiveSource<T>> newSource) : base(new LiveRows<T>()) => _ = FollowAsync(newSource);
 
-    /// <summary>Done when the list has the items that are on this device. It throws if the first attempt to read them fails.</summary>
+    /// <summary>Completes when the list contains the items that are on this device. It faults if the first attempt to read them fails.</summary>
     public Task Loaded => _loaded.Task;
 
-    /// <summary>The reason why the list does not follow its collection now; else null. It tries again every five seconds, unless its peer was closed.</summary>
+    /// <summary>
+    /// The error that currently keeps the list from following its collection, or null. The list retries every five seconds, unless its peer was closed.
+    /// </summary>
     public Exception? Error { get; private set; }
 
-    /// <summary>The selected row, or null. Bind your view's selected item to it, and the row stays selected when it moves.</summary>
-    /// <remarks>It becomes null when its row leaves the list.</remarks>
+    /// <summary>The selected row, or null. Bind your view's selected item to this property, so that the row stays selected when it moves.</summary>
+    /// <remarks>The property becomes null when the selected row is removed from the list.</remarks>
     public LiveItem<T>? Selected
     {
         get;
@@ -68,18 +71,24 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
         }
     }
 
-    /// <summary>Raised once after each batch of changes, also within rows, and after a failure. For views that render as a whole, as in Blazor.</summary>
+    /// <summary>
+    /// Raised once after each batch of changes, including changes within rows, and after a failure. Use it to re-render a whole view, as in Blazor.
+    /// </summary>
     public event EventHandler? Changed;
 
-    /// <summary>The row with a key; null if the list has none. After a write, await <see cref="WhenCurrentAsync"/> first.</summary>
+    /// <summary>
+    /// Returns the row with a key, or null if there is none. To find an item that you have just written, await <see cref="WhenCurrentAsync"/> first.
+    /// </summary>
     public LiveItem<T>? Find(string key) => Rows.Find(key);
 
     /// <summary>Waits until the list shows every write that returned before this call. It does not wait for other devices.</summary>
-    /// <remarks>Await it: blocking the UI thread on it deadlocks. If the list fails meanwhile or has stopped, this throws its <see cref="Error"/>.</remarks>
+    /// <remarks>
+    /// Await the task, because blocking the UI thread on it causes a deadlock. If the list fails or has stopped, the task throws its <see cref="Error"/>.
+    /// </remarks>
     /// <exception cref="ObjectDisposedException">The list was disposed of, or its peer was closed.</exception>
     public Task WhenCurrentAsync(CancellationToken cancel = default) => _feed.WhenCurrentAsync(cancel);
 
-    /// <summary>Ends the changes. The rows stay.</summary>
+    /// <summary>Stops following the collection. The list keeps its current rows.</summary>
     public void Dispose()
     {
         _end.Cancel();
@@ -88,10 +97,10 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
 
     private LiveRows<T> Rows => (LiveRows<T>)Items;
 
-    // The awaits here go on in the caller's context, so each event reaches a view on its own thread.
+    // The awaits in this method continue in the caller's synchronization context, so that a view receives each event on its own thread.
     private async Task FollowAsync(Func<LiveSource<T>> newSource)
     {
-        await Task.Yield();   // the view subscribes first
+        await Task.Yield();   // Let the view subscribe before the first event.
         while (!_end.IsCancellationRequested)
         {
             var feed = _feed;
@@ -107,7 +116,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
             }
             catch (ObjectDisposedException closed)
             {
-                Report(feed, closed);   // a closed peer never opens again, so there is no retry
+                Report(feed, closed);   // A closed peer never opens again, so there is no retry.
                 break;
             }
             catch (Exception failure)

@@ -4,8 +4,8 @@ namespace Hhs.Actors.Collections;
 internal sealed class LiveListSource<T>(IReplicatedList<T> list)
     : LiveBatchSource<T, ListChange<T>>((list.Items as ReplicatedMap<T>)?.Stored, new ListMessages.Changes()) where T : notnull
 {
-    private readonly List<string> _keys = [];   // includes unreadable items, because the indexes of changes count them
-    private readonly Dictionary<string, LiveEntry<T>?> _byKey = new(StringComparer.Ordinal);   // null for an unreadable item
+    private readonly List<string> _keys = [];   // The keys include unreadable items, because the indexes in changes count them.
+    private readonly Dictionary<string, LiveEntry<T>?> _byKey = new(StringComparer.Ordinal);   // The entry of an unreadable item is null.
 
     protected override Task<int> CountAsync(CancellationToken cancel) => list.Items.CountAsync(cancel);
 
@@ -44,7 +44,7 @@ internal sealed class LiveListSource<T>(IReplicatedList<T> list)
         order.ReplaceAll([.. _keys.Select(key => _byKey[key]).OfType<LiveEntry<T>>()]);
     }
 
-    // Returns the index.
+    // Inserts a changed item, and returns its index.
     private int Insert(ListChange<T> change)
     {
         int index = Math.Min(change.Index, _keys.Count);

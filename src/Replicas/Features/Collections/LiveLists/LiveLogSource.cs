@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
     : LiveBatchSource<T, LogItem<T>>((log as ReplicatedLog<T>)?.Stored, new ObjectMessages.Changes()) where T : notnull
 {
-    private readonly List<(ContentHash Id, LiveEntry<T>? Entry)> _items = [];   // an unreadable item has no entry
+    private readonly List<(ContentHash Id, LiveEntry<T>? Entry)> _items = [];   // An unreadable item has no entry.
 
     protected override Task<int> CountAsync(CancellationToken cancel) => log.CountAsync(cancel);
 
@@ -18,7 +18,7 @@ internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
     protected override async ValueTask ApplyAsync(IReadOnlyList<LogItem<T>> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel)
     {
         var (kept, tail) = await ReadTailAsync(changes, cancel).ConfigureAwait(false);
-        // An earlier read may have run ahead of this batch.
+        // An earlier read may already have returned items of this batch.
         int known = tail.TakeWhile((item, offset) => IsAt(kept + offset, item)).Count();
         kept += known;
         bool isAppend = !isFirst && kept == _items.Count;
@@ -32,7 +32,7 @@ internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
         if (!isAppend) order.ReplaceAll([.. _items.Select(item => item.Entry).OfType<LiveEntry<T>>()]);
     }
 
-    // A batch does not name removed items. So the end of the log is read again, from an item that is still in its place.
+    // A batch does not report removed items. So the end of the log is read again, starting at an item that still has its old index.
     private async Task<(int Start, IReadOnlyList<LogItem<T>> Items)> ReadTailAsync(IReadOnlyList<LogItem<T>> changes, CancellationToken cancel)
     {
         int start = Math.Min(_items.Count, changes.Select(item => item.Index).DefaultIfEmpty().Min()) - 1;

@@ -49,14 +49,14 @@ internal sealed class LiveMapSource<T, TValue>(IReplicatedMap<T> map, Func<T, TV
     private int IndexOf(LiveOrder<T> order, SortedEntry entry)
     {
         int found = order.BinarySearch(entry, this);
-        return found >= 0 ? found : order.IndexOf(entry);   // the search can miss if the app has changed a sort value in place
+        return found >= 0 ? found : order.IndexOf(entry);   // The binary search can miss if the app has modified a sort value in place.
     }
 
-    // The value is kept as it was read, because the app may change the item in place.
+    // Stores the sort value as it was read, because the app may modify the item in place.
     private sealed class SortedEntry(string key, T item, TValue value) : LiveEntry<T>(key, item)
     {
         public TValue Value => value;
     }
 
-    private const int SortAllDivisor = 8;   // if more than an eighth of the items change, one sort is cheaper than single edits
+    private const int SortAllDivisor = 8;   // If more than an eighth of the items change, one sort is cheaper than single edits.
 }

@@ -38,7 +38,7 @@ internal sealed class LiveOrder<T>(IEnumerable<LiveEntry<T>> shown)
         _entries.RemoveAt(index);
     }
 
-    /// <summary>Takes a whole new order. A small difference becomes single edits. The cost grows with the number of entries.</summary>
+    /// <summary>Replaces all entries. A small difference is recorded as single edits. The cost grows with the number of entries.</summary>
     public void ReplaceAll(List<LiveEntry<T>> wanted)
     {
         var unmatched = _entries.ToDictionary(entry => entry.Key, StringComparer.Ordinal);
@@ -78,5 +78,5 @@ internal sealed class LiveOrder<T>(IEnumerable<LiveEntry<T>> shown)
         Place(from, from >= 0 && from < to ? to - 1 : to, entry);
     }
 
-    private const int PendingEditsMax = 1000;   // a snapshot replaces more, so a blocked view needs bounded memory
+    private const int PendingEditsMax = 1000;   // A snapshot replaces any larger number of edits, so that a blocked view needs bounded memory.
 }

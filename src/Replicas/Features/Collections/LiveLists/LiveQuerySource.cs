@@ -2,11 +2,12 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Keeps the latest result of a query. An item that is stored unchanged keeps its entry.</summary>
+/// <summary>Keeps the latest result of a query. An item whose stored form is unchanged keeps its entry.</summary>
 internal sealed class LiveQuerySource<T>(MapQuery<T> query) : LiveSource<T> where T : notnull
 {
     private Dictionary<string, (StoredItem Stored, LiveEntry<T> Entry)> _last = new(StringComparer.Ordinal);
-    private IAsyncEnumerable<List<QueryMatch<T>>>? _answers;   // made once, so that resuming does not read the query's variables again
+    // The stream is created once, so that resuming does not read the query's variables again.
+    private IAsyncEnumerable<List<QueryMatch<T>>>? _answers;
 
     public override async IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, [EnumeratorCancellation] CancellationToken cancel)
     {

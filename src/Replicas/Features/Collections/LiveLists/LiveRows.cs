@@ -6,7 +6,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>The rows of a live list. They apply updates on the UI thread, and choose the events that a view receives.</summary>
 internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
 {
-    /// <summary>Insertions, removals and moves in one update. More of them raise one Reset instead.</summary>
+    /// <summary>The maximum number of insertions, removals and moves that one update reports singly. A larger update raises one Reset.</summary>
     public const int SingleEventsMax = 100;
 
     private Dictionary<string, LiveItem<T>> _byKey = new(StringComparer.Ordinal);
@@ -43,7 +43,7 @@ internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
         if (!_isQuiet) base.OnPropertyChanged(e);
     }
 
-    // Raises no event. Returns whether the rows or their order have changed.
+    // Replaces all rows without raising an event. Returns true if the rows or their order have changed.
     private bool Replace(LiveEntry<T>[] snapshot, Dictionary<LiveItem<T>, LiveEntry<T>> latest)
     {
         var rows = new List<LiveItem<T>>(snapshot.Length);
@@ -81,7 +81,8 @@ internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
     {
         int distance = Math.Abs(to - from);
         bool isSelected = this[from] == selected;
-        bool swapsWithUnselected = distance == 1 && this[to] != selected;   // either row can move, and the edited one is more often selected
+        // In a swap either row can move, and the edited row is more likely to be selected.
+        bool swapsWithUnselected = distance == 1 && this[to] != selected;
         bool movesOthers = (isSelected || swapsWithUnselected) && distance <= SingleEventsMax;
         if (!movesOthers)
         {
