@@ -3,29 +3,29 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Configuration;
 
-/// <summary>Reads values that must make sense; what does not is a <see cref="ConfigurationException"/> that names the key.</summary>
+/// <summary>Reads and validates HOCON values. An invalid value throws a <see cref="ConfigurationException"/> that names the key.</summary>
 internal class ConfigReader(Config config)
 {
     public int Count(string key) => (int)Positive(key, Read(key, "a whole number", () => config.GetLong(key)));
 
-    /// <summary>A count of which zero means that there is no limit.</summary>
+    /// <summary>Reads a count for which zero means no limit.</summary>
     public int CountOrNone(string key) => Read(key, "a whole number", () => config.GetLong(key)) is 0 ? 0 : Count(key);
 
     public int Bytes(string key) => (int)Positive(key, Read(key, "a size, such as 8 MiB", () => config.GetByteSize(key) ?? 0));
 
-    /// <summary>A size on a disk.</summary>
+    /// <summary>Reads a positive size in bytes that may exceed 2 GiB.</summary>
     public long LongBytes(string key) => Read(key, "a size, such as 8 GiB", () => config.GetByteSize(key) ?? 0) is > 0 and <= LongBytesMax and var size
         ? size : throw new ConfigurationException($"{key} must be above zero and below 8 EiB");
 
-    /// <summary>A size on a disk that may be zero.</summary>
+    /// <summary>Reads a size in bytes that may be zero or exceed 2 GiB.</summary>
     public long LongBytesOrNone(string key) => Read(key, "a size, such as 10 MiB", () => config.GetByteSize(key)) is 0 ? 0 : LongBytes(key);
 
-    /// <summary>Null for <c>auto</c>.</summary>
+    /// <summary>Returns null if the value is <c>auto</c>, and otherwise reads it with the given function.</summary>
     public T? OrAuto<T>(string key, Func<string, T> read) where T : struct => config.GetString(key) == "auto" ? null : read(key);
 
     public bool Flag(string key) => Read(key, "true or false", () => config.GetBoolean(key));
 
-    /// <summary>One of an enum's names, in small letters.</summary>
+    /// <summary>Reads an enum value by its name, ignoring case.</summary>
     public T Choice<T>(string key, Func<T, string> name) where T : struct, Enum
     {
         string text = config.GetString(key);
@@ -33,7 +33,7 @@ internal class ConfigReader(Config config)
         throw new ConfigurationException($"{key} must be one of: {string.Join(", ", Enum.GetValues<T>().Select(name)).ToLowerInvariant()}");
     }
 
-    /// <summary>A version of the TypeScript original.</summary>
+    /// <summary>Reads a version of the TypeScript implementation, and checks that it is a known one.</summary>
     public string Original(string key)
     {
         string version = config.GetString(key);
@@ -48,13 +48,13 @@ internal class ConfigReader(Config config)
         return time > TimeSpan.Zero ? time : throw new ConfigurationException($"{key} must be a time above zero, such as 10s");
     }
 
-    /// <summary>A file or folder; null where the text is empty.</summary>
+    /// <summary>Reads the path of a file or folder, and resolves the home folder in it. Returns null if the value is empty.</summary>
     public string? Path(string key) => config.GetString(key) is not { Length: > 0 } path ? null
         : HomeFolder.Resolve(path) ?? throw new ConfigurationException($"{key} is '{path}', but this user has no home folder: give the whole path");
 
     private const long LongBytesMax = 1L << 62;
 
-    // HOCON reports what it cannot read by many exceptions, none of which names the key.
+    // The HOCON reader throws many kinds of exceptions for a bad value, and none of them names the key.
     private static T Read<T>(string key, string expected, Func<T> read)
     {
         try

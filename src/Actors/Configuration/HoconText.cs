@@ -2,11 +2,11 @@ using System.Buffers;
 
 namespace Hhs.Actors.Configuration;
 
-/// <summary>Check of HOCON that people wrote, before Akka's parser has it.</summary>
-/// <remarks>That one runs for ever, and takes ever more memory, where a list has a sign that only a text in quotes can have.</remarks>
+/// <summary>Checks HOCON text from users before Akka's parser gets it.</summary>
+/// <remarks>That parser loops forever and uses ever more memory if a list contains a character that is allowed only inside quotes.</remarks>
 internal static class HoconText
 {
-    /// <summary>What is wrong with a text, and in which line; null for nothing that would keep the parser from an end.</summary>
+    /// <summary>Returns the line and the description of an error that would hang the parser, or null if there is none.</summary>
     public static string? WhyNot(string text)
     {
         var open = new Stack<char>();
@@ -46,7 +46,7 @@ internal static class HoconText
 
     private static bool IsInWord(char before) => !char.IsWhiteSpace(before) && !"[]{},\"".Contains(before, StringComparison.Ordinal);
 
-    // Where the last character of it is; the text's length for none.
+    // Returns the index of the last character of the next occurrence of the mark, or the text's length if there is none.
     private static int EndOf(string text, int at, string mark) =>
         text.IndexOf(mark, at, StringComparison.Ordinal) is >= 0 and var found ? found + mark.Length - 1 : text.Length;
 

@@ -3,14 +3,15 @@ using Akka.Configuration.Hocon;
 
 namespace Hhs.Actors.Configuration;
 
-/// <summary>Finds keys under <c>hhs</c> that nothing reads: HOCON would take a mistyped key without a word.</summary>
+/// <summary>Finds unknown keys under <c>hhs</c>, because HOCON silently accepts a mistyped key.</summary>
 internal static class UnknownKeys
 {
-    /// <param name="given">What may have them.</param>
-    /// <param name="reference">What has all keys.</param>
-    /// <param name="section">Where.</param>
-    /// <param name="file">The reference's name.</param>
-    /// <exception cref="ConfigurationException">A key of the section is not in the reference.</exception>
+    /// <summary>Throws if a section has a key that the reference configuration lacks.</summary>
+    /// <param name="given">The configuration to check.</param>
+    /// <param name="reference">The configuration that has all valid keys.</param>
+    /// <param name="section">The path of the section to check.</param>
+    /// <param name="file">The file name of the reference configuration, for the message.</param>
+    /// <exception cref="ConfigurationException">A key of the section is not in the reference, or a section was given a plain value.</exception>
     public static void Refuse(Config given, Config reference, string section = "hhs", string file = "reference.conf")
     {
         if (Section(given, section) is null && given.HasPath(section))
@@ -18,7 +19,7 @@ internal static class UnknownKeys
         if (Section(given, section) is { } mine && Section(reference, section) is { } known) Compare(mine, known, section, file);
     }
 
-    // Hhs.Cluster reads it, where a host app uses that.
+    // This section is not checked, because Hhs.Cluster reads it if the app uses that package.
     private const string ReadElsewhere = "hhs.cluster";
 
     private static HoconObject? Section(Config config, string name)
@@ -41,7 +42,7 @@ internal static class UnknownKeys
             }
             if (expected.IsObject() && !value.IsObject() && key != "dispatcher")
                 throw new ConfigurationException($"{full} must be a section: {full} {{ ... }}");
-            // What stands in a dispatcher is Akka's to judge.
+            // The keys of a dispatcher belong to Akka, so they are not checked.
             if (value.IsObject() && expected.IsObject() && key != "dispatcher") Compare(value.GetObject(), expected.GetObject(), full, file);
         }
     }

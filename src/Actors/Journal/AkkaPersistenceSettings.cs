@@ -2,36 +2,38 @@ using Akka.Configuration;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Choice of Akka's journal in which a store is kept. HOCON: <c>hhs.journal.akka-persistence</c>, where each key is explained.</summary>
+/// <summary>Settings of a store in Akka.Persistence. The HOCON section <c>hhs.journal.akka-persistence</c> explains each key.</summary>
 public sealed record AkkaPersistenceSettings
 {
-    /// <summary>The configuration section of the journal plugin, one of Akka.Persistence.Sql.</summary>
+    /// <summary>The configuration section of the journal plugin, which must be an Akka.Persistence.Sql journal.</summary>
     public string Plugin { get; init; } = "akka.persistence.journal.sql";
 
-    /// <summary>What the names of the store's streams begin with: one store a prefix.</summary>
+    /// <summary>The prefix of the store's stream names. Each prefix is a separate store.</summary>
     public string Prefix { get; init; } = "hhs";
 
-    /// <summary>How long a database that is away is tried again; then the call fails as <see cref="JournalFault.InputOutput"/>.</summary>
+    /// <summary>How long a call retries an unreachable database before it fails with <see cref="JournalFault.InputOutput"/>.</summary>
     public TimeSpan GiveUpAfter { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The configuration that has the plugin's section. Secret, if it holds a password.</summary>
+    /// <summary>The configuration that contains the plugin's section. Do not log it, because it may contain a password.</summary>
     internal Config Config { get; init; } = None;
 
     internal static readonly Config None = Config.Empty;
 
-    /// <summary>The same, with the configuration that has the plugin's section; <see cref="JournalSettings.FromConfig"/> takes the one that it reads.</summary>
+    /// <summary>
+    /// Returns a copy that finds the plugin's section in the given configuration. <see cref="JournalSettings.FromConfig"/> sets this by itself.
+    /// </summary>
     public AkkaPersistenceSettings In(Config config) => this with { Config = config };
 
-    /// <summary>What the plugin's section calls its database: <c>PostgreSQL.15</c>, <c>SQLite.MS</c>.</summary>
+    /// <summary>The database provider in the plugin's section, such as <c>PostgreSQL.15</c> or <c>SQLite.MS</c>.</summary>
     internal string ProviderName => Config.GetString(Plugin + ".provider-name") ?? "";
 
-    /// <summary>Whether several processes can have the store open: on PostgreSQL they can, a SQLite file is one process's alone.</summary>
+    /// <summary>Whether several processes can open the store at once. That is true for PostgreSQL, and false for SQLite.</summary>
     internal bool IsShared => ProviderName.StartsWith("PostgreSQL", StringComparison.Ordinal);
 
-    /// <summary>The dispatcher for an actor system whose actors call the store.</summary>
+    /// <summary>The dispatcher configuration for an actor system whose actors call the store.</summary>
     /// <remarks>
-    /// Such actors block, and the database's answers arrive on the process's thread pool. So the actors must not hold all of its threads.
-    /// <c>HhsNode.StartAsync</c> puts it below the host's configuration. A host that spawns a node into a system of its own does so itself.
+    /// Such actors block, and the database's responses arrive on the .NET thread pool. So the actors must run on other threads.
+    /// <c>HhsNode.StartAsync</c> adds this configuration as a fallback. If you spawn a node in your own actor system, add it yourself.
     /// </remarks>
     public static Config Dispatcher => ConfigurationFactory.ParseString(
         """
@@ -43,7 +45,7 @@ public sealed record AkkaPersistenceSettings
         }
         """);
 
-    /// <summary>What is wrong with them whether or not they are used; null if nothing is.</summary>
+    /// <summary>Returns the error in the plugin name or the prefix, or null. This is checked even if another store is used.</summary>
     internal string? BadNames()
     {
         if (!IsName(Plugin)) return $"plugin: {OfWhat}";
@@ -57,7 +59,7 @@ public sealed record AkkaPersistenceSettings
 
     private const string OfWhat = "it is to be of letters, digits, '-', '_' and '.', at most 100";
 
-    /// <summary>Why these settings cannot be used; null if they can.</summary>
+    /// <summary>Returns the reason why these settings cannot be used, or null if they are valid.</summary>
     internal string? Nonsense()
     {
         if (BadNames() is { } why) return why;
@@ -70,7 +72,7 @@ public sealed record AkkaPersistenceSettings
             ? $"plugin: {Plugin}.class is '{type}'; a commit of many objects is one transaction with Akka.Persistence.Sql only" : null;
     }
 
-    /// <summary>Plugin and database: what may be shown to people.</summary>
+    /// <summary>Returns the plugin, the database provider and the prefix. The text contains no password.</summary>
     public override string ToString() => $"{Plugin} ({ProviderName}), prefix {Prefix}";
 
     private const string SqlPlugin = "Akka.Persistence.Sql.Journal.SqlWriteJournal";

@@ -1,14 +1,14 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>The folder of a node's store and identity. In a checkout, git is to leave them alone: whoever has the identity's file is the node.</summary>
+/// <summary>Creates the folder for a node's store and identity. Git must ignore both, because anyone with the identity file can act as the node.</summary>
 internal static class DataFolder
 {
-    /// <summary>Makes the folder if it is not there, and a .gitignore in it if it has none.</summary>
+    /// <summary>Creates the folder and a .gitignore in it, if they do not exist.</summary>
     public static void Prepare(string folder)
     {
         try
         {
-            // A new one is its owner's alone: most objects in a store are plain text.
+            // Only the owner may access a new folder, because most objects in a store are not encrypted.
             if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
             else Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
@@ -19,7 +19,7 @@ internal static class DataFolder
         }
         string list = Path.Combine(folder, ".gitignore");
         if (File.Exists(list)) return;
-        // What else is in the folder can be somebody's own work, which is to be seen.
+        // Other files in the folder may be the user's own work, so git must still see them.
         string ignored = Directory.EnumerateFileSystemEntries(folder).Any() ? Ours : "*\n";
         try
         {
@@ -28,7 +28,7 @@ internal static class DataFolder
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Somebody has made one meanwhile, or the folder cannot be written to, which the store says better.
+            // Another process has just created the file, or the folder is read-only. The store reports the latter with a better message.
         }
     }
 

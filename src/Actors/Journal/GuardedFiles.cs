@@ -3,22 +3,22 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Guard for every path that somebody names for an export, an archive, a backup or tables: the files of nodes are refused.</summary>
+/// <summary>Refuses a node's own files as the path of an export, an archive, a backup or tables.</summary>
 /// <remarks>
-/// It goes by what is on the disk, so it knows the files of any node, also under another name. It protects against mistakes, and is no
-/// barrier to a program that swaps files meanwhile.
+/// The check inspects the disk, so it recognizes the files of any node, even under another name.
+/// It protects against mistakes. It does not stop a program that swaps files after the check.
 /// </remarks>
 internal static class GuardedFiles
 {
-    /// <summary>Refuses a path that a node uses or will use, and the log of any SQLite database.</summary>
+    /// <summary>Throws if a node uses or will use the path, or if the path is the log of any SQLite database.</summary>
     /// <exception cref="GuardedFileException">The path is one of these.</exception>
     public static void RequireNoNodeFile(string path)
     {
-        // A store can be a link to another disk. Its lock is beside the link, and its log beside the file.
+        // Check both paths, because a store can be a symbolic link. Its lock is then beside the link, and its log is beside the target.
         if ((KindOf(Path.GetFullPath(path)) ?? KindOf(RealPath.Of(path))) is { } kind) throw new GuardedFileException(path, kind);
     }
 
-    /// <summary>Refuses the same, and any SQLite database: it can hold tables with edits, or the journal of Akka.Persistence.</summary>
+    /// <summary>Throws for a node's files and also for any SQLite database, which may hold edited tables or an Akka.Persistence journal.</summary>
     /// <exception cref="GuardedFileException">The path is one of these.</exception>
     public static void RequireNoDatabase(string path)
     {
@@ -44,11 +44,12 @@ internal static class GuardedFiles
 
     private static bool IsStore(string path) => IsHeld(path) || ApplicationOf(path) == SqliteSchema.ApplicationId;
 
-    // The lock stays when a node stops. It also marks a store whose first page is damaged, and the file of a tracker.
+    // The lock file remains after a node stops. So it also identifies a store whose first page is damaged, and a tracker's file.
     private static bool IsHeld(string path) =>
         File.Exists(path + StoreLock.Suffix) && (Path.GetFileName(path) == JournalStore.FileName || File.Exists(path + StoreLock.HolderSuffix));
 
-    // Null for a file that is no database. SQLite has to look: closing a file in any other way drops this process's POSIX locks on it.
+    // Returns SQLite's application id, or null if the file is not a database.
+    // SQLite itself must read the file, because closing it in any other way releases this process's POSIX locks on it.
     private static long? ApplicationOf(string path)
     {
         if (LengthOf(path) < DatabaseBytesMin) return null;
@@ -77,7 +78,7 @@ internal static class GuardedFiles
         }
     }
 
-    // Pipes and devices have 0, so they are never opened.
+    // Pipes and devices have the length 0, so they are never opened.
     private static long LengthOf(string path) => new FileInfo(RealPath.Of(path)) is { Exists: true } file ? file.Length : 0;
 
     private static readonly string[] LogEndings = ["-wal", "-shm", "-journal"];
@@ -90,9 +91,9 @@ internal static class GuardedFiles
     private const int CacheKibibytes = 64;
 }
 
-/// <summary>Refusal of a path by <see cref="GuardedFiles"/>. Nothing was written.</summary>
+/// <summary>Thrown when <see cref="GuardedFiles"/> refuses a path. Nothing was written.</summary>
 internal sealed class GuardedFileException(string path, string kind) : IOException($"{path} is {kind}: name another file")
 {
-    /// <summary>The kind of file that is there, such as "the identity of a node".</summary>
+    /// <summary>The kind of file at the path, such as "the identity of a node".</summary>
     public string Kind => kind;
 }

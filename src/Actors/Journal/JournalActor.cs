@@ -5,14 +5,20 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Group commit: gathers the batches of many objects into one durable write, then acknowledges each.</summary>
+/// <summary>Group commit: combines the batches of many objects into one durable write, and then acknowledges each batch.</summary>
 /// <remarks>
-/// The first append after a commit sends the actor a <see cref="Flush"/>; what stands in the mailbox before that joins the
-/// same commit. So a lone append waits for nothing, and under load a commit's cost is shared by all that came during the last.
-/// When the store fails, nothing of that commit is acknowledged and every later write is refused; reads do not pass here. One
-/// that is full, or cannot be written for the moment, is well: it is asked again with the next write.
-/// When nothing waits, a store that folds (<see cref="IFoldsWhenIdle"/>) does so, one block at a time.
-/// A lone entry can bypass this actor: see <see cref="IAppendsAlone"/>.
+/// <para>
+/// The first append after a commit sends the actor a <see cref="Flush"/>. All appends before it in the mailbox join the same commit.
+/// So a single append is not delayed, and under load all appends that arrived during one commit share the cost of the next.
+/// </para>
+/// <para>
+/// If a commit fails, none of its batches is acknowledged. After a transient error, such as a full disk, the next write tries again.
+/// After any other failure of the store, all later writes are refused.
+/// </para>
+/// <para>
+/// While no write is pending, the actor lets a store compact itself (<see cref="IFoldsWhenIdle"/>), one block at a time.
+/// Reads do not use this actor, and a single entry can bypass it: see <see cref="IAppendsAlone"/>.
+/// </para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class JournalActor : HandlerActor
 {
@@ -22,17 +28,17 @@ namespace Hhs.Actors.Journal;
     private readonly Queue<Waiting> _waiting = [];
     private long _waitingBytes;
     private JournalProtocol.JournalFailed? _failed;
-    private string? _waitsFor;   // why the last commit was not possible, where the next may be
+    private string? _waitsFor;   // The message of the current transient error, or null while the store accepts writes.
     private IActorRef _watcher = ActorRefs.Nobody;
-    private bool _folds;   // a Fold is on its way
+    private bool _folds;   // Whether a message for the next compaction step is in the mailbox.
     private ICancelable? _look;
 
-    /// <summary>Props with a thread of the actor's own (dispatcher <c>hhs.journal.dispatcher</c>), since commits block.</summary>
-    /// <remarks>The journal stays the caller's to dispose, after the actor has stopped.</remarks>
+    /// <summary>Returns props that give the actor its own thread (dispatcher <c>hhs.journal.dispatcher</c>), because commits block.</summary>
+    /// <remarks>The caller still owns the journal, and disposes it after the actor has stopped.</remarks>
     public static Props Props(IJournal journal, JournalSettings settings) =>
         Akka.Actor.Props.Create(() => new JournalActor(journal, settings)).WithDispatcher(Dispatcher);
 
-    /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
+    /// <summary>Creates the actor. Use <see cref="Props"/> instead of calling this constructor.</summary>
     public JournalActor(IJournal journal, JournalSettings settings)
     {
         (_journal, _settings) = (journal, settings);
@@ -77,7 +83,7 @@ namespace Hhs.Actors.Journal;
                 FoldLater();
                 return;
             }
-            // Under steady load the queue is never empty, and unfolded rows would pile up.
+            // Under steady load the queue is never empty, and uncompacted rows would pile up.
             if (_journal is IFoldsWhenIdle { FoldsLate: true } late) TryFold(late);
             Self.Tell(Flush.Instance);
         });
@@ -89,8 +95,8 @@ namespace Hhs.Actors.Journal;
         Receive<Look>(_ => OnLook((ILookedAfter)_journal));
     }
 
-    // A disk or a server can go away while nobody writes. The log, the health check and a metric should say so at once.
-    // A node that is reported as not ready gets no writes, so only a look shows that its store is back.
+    // Probes the store, because a disk or server can fail while nothing is written, and the log, health check and metrics should show that.
+    // A node that is not ready gets no writes, so only a probe can detect that its store has recovered.
     private void OnLook(ILookedAfter store)
     {
         try
@@ -109,7 +115,7 @@ namespace Hhs.Actors.Journal;
         }
     }
 
-    // One at a time: a look waits for a server that is away, and writes would stand behind all that piled up.
+    // Only one probe is scheduled at a time. A probe blocks while the server is unreachable, so queued probes would delay the writes.
     private void LookLater()
     {
         if (_journal is not ILookedAfter store) return;
@@ -126,7 +132,7 @@ namespace Hhs.Actors.Journal;
         Context.System.EventStream.Publish(JournalProtocol.JournalWritesAgain.Instance);
     }
 
-    // By way of the mailbox, where writes that came meanwhile go first.
+    // Schedules a compaction step through the mailbox, so that writes which have already arrived run first.
     private void FoldLater()
     {
         if (_folds || _journal is not IFoldsWhenIdle) return;
@@ -142,7 +148,7 @@ namespace Hhs.Actors.Journal;
         }
         catch (JournalException e)
         {
-            // Nothing is lost by it, and whoever writes or reads next learns what is wrong. The object has its next turn when it has grown.
+            // No data is lost, and the next read or write reports the error. The object is scheduled again after its next append.
             Context.GetLogger().Debug("An object was not compacted. {0}", e.Message);
             return true;
         }
@@ -153,8 +159,8 @@ namespace Hhs.Actors.Journal;
         Receive<JournalProtocol.Append>(append => Sender.Tell(Refusal(append)));
         Receive<JournalProtocol.Drop>(drop => Sender.Tell(new JournalProtocol.DropFailed(drop.ObjectId, _failed!.Reason)));
         Receive<JournalProtocol.Drain>(drain => Sender.Tell(new JournalProtocol.Drained(drain.ObjectId)));
-        Receive<JournalProtocol.Watch>(_ => { });   // nothing grows any more
-        Receive<Flush>(_ => { });   // was under way when the store failed
+        Receive<JournalProtocol.Watch>(_ => { });   // No object grows after a failure, so there is nothing to report.
+        Receive<Flush>(_ => { });   // This message was already in the mailbox when the store failed.
         Receive<Fold>(_ => { });
         Receive<Look>(_ => { });
     }
@@ -216,7 +222,7 @@ namespace Hhs.Actors.Journal;
         catch (JournalException e) when (e.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced)
         {
             if (e.Fault == JournalFault.Fenced && group.Count == 1) JournalMetrics.Fenced();
-            // What is wrong with one caller must not cost the others their writes: once more, each alone.
+            // One caller's bad batch must not fail the writes of the others, so each batch of a group is retried alone.
             if (group.Count == 1) group[0].Sender.Tell(new JournalProtocol.AppendFailed(group[0].Append.Tag, e.Fault, e.Message));
             else foreach (var one in group) CommitAlone(one);
             return;
@@ -244,7 +250,7 @@ namespace Hhs.Actors.Journal;
         else one.Sender.Tell(Refusal(one.Append));
     }
 
-    // A full disk or an absent server needs no restart of the node: reads go on, and the next write tries again.
+    // Handles a transient error, such as a full disk or an unreachable server. The node needs no restart, and the next write tries again.
     private void Postpone(List<Waiting> group, JournalException cause)
     {
         if (group.Count > 0) JournalMetrics.Failed();
@@ -256,7 +262,7 @@ namespace Hhs.Actors.Journal;
         if (group.Count == 0 || _journal is ILookedAfter { WhyAway: not null }) LookLater();
     }
 
-    // After any other failure it is not known what the store holds. A later write could build on a lost one.
+    // Refuses all further writes. After this failure the store's content is unknown, so a later write could build on a lost one.
     private void Fail(List<Waiting> group, Exception cause)
     {
         var fault = cause is JournalException known ? known.Fault : JournalFault.InputOutput;
@@ -273,7 +279,7 @@ namespace Hhs.Actors.Journal;
 
     private JournalProtocol.AppendFailed Refusal(JournalProtocol.Append append) => new(append.Tag, _failed!.Fault, _failed.Reason);
 
-    /// <summary>Commits what was accepted and still waits.</summary>
+    /// <summary>Commits the appends that were accepted and are still pending.</summary>
     protected override void PostStop()
     {
         _look?.Cancel();

@@ -2,14 +2,14 @@ using Akka.Configuration;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>A store that is not in this assembly, since it needs packages that most programs do without.</summary>
-/// <remarks>Found by its name, as Akka finds its own plugins.</remarks>
+/// <summary>Opens a store from another assembly, which needs packages that most programs do not want.</summary>
+/// <remarks>The plugin is loaded by its type name, as Akka's own plugins are.</remarks>
 internal abstract class JournalPlugin
 {
     public abstract IJournal Open(AkkaPersistenceSettings settings);
 
-    /// <summary>The store in Akka.Persistence.</summary>
-    /// <exception cref="ConfigurationException">The program has none.</exception>
+    /// <summary>Loads the plugin for a store in Akka.Persistence.</summary>
+    /// <exception cref="ConfigurationException">The program does not reference Hhs.Cluster.</exception>
     internal static JournalPlugin AkkaPersistence()
     {
         if (Type.GetType(Name, throwOnError: false) is { } type) return (JournalPlugin)Activator.CreateInstance(type)!;

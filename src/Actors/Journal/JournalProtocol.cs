@@ -5,49 +5,53 @@ namespace Hhs.Actors.Journal;
 /// <summary>Messages to and from <see cref="JournalActor"/>.</summary>
 [EditorBrowsable(Never)] public static class JournalProtocol
 {
-    /// <summary>Store these entries. Answered to the sender by <see cref="Appended"/> or <see cref="AppendFailed"/>, in the order sent.</summary>
-    /// <param name="Batch">Entries of one object.</param>
-    /// <param name="Tag">Comes back in the answer, unread.</param>
+    /// <summary>
+    /// Asks the actor to store entries. The sender gets <see cref="Appended"/> or <see cref="AppendFailed"/>, in the order of its requests.
+    /// </summary>
+    /// <param name="Batch">The entries of one object.</param>
+    /// <param name="Tag">Any value. The response returns it unchanged.</param>
     public sealed record Append(ObjectBatch Batch, object Tag);
 
-    /// <summary>The entries are durable.</summary>
+    /// <summary>Response to <see cref="Append"/>: the entries are durable.</summary>
     public sealed record Appended(object Tag);
 
-    /// <summary>Nothing of the batch is stored.</summary>
+    /// <summary>Response to <see cref="Append"/>: the batch was refused, or its commit failed.</summary>
     public sealed record AppendFailed(object Tag, JournalFault Fault, string Reason)
     {
-        /// <summary>Whether the same can succeed later.</summary>
+        /// <summary>Whether the error is transient, so that the same request may succeed later.</summary>
         internal bool MayPass { get; init; }
     }
 
-    /// <summary>Forget an object, after all that was accepted before. Answered by <see cref="Dropped"/> or <see cref="DropFailed"/>.</summary>
+    /// <summary>Asks the actor to delete an object after all earlier appends. The response is <see cref="Dropped"/> or <see cref="DropFailed"/>.</summary>
     public sealed record Drop(ContentHash ObjectId);
 
-    /// <summary>The object is gone from the disk.</summary>
+    /// <summary>Response to <see cref="Drop"/>: the object has been deleted from the store.</summary>
     public sealed record Dropped(ContentHash ObjectId);
 
-    /// <summary>The object is still there.</summary>
+    /// <summary>Response to <see cref="Drop"/>: the object could not be deleted.</summary>
     public sealed record DropFailed(ContentHash ObjectId, string Reason);
 
-    /// <summary>Write all that was accepted before. Answered by <see cref="Drained"/>.</summary>
+    /// <summary>Asks the actor to commit all earlier appends. The response is <see cref="Drained"/>.</summary>
     internal sealed record Drain(ContentHash ObjectId);
 
-    /// <summary>Nothing of the object that was sent before is under way any more: it is stored, or was refused.</summary>
+    /// <summary>Response to <see cref="Drain"/>: every earlier append of the object has been stored or refused.</summary>
     internal sealed record Drained(ContentHash ObjectId);
 
-    /// <summary>Tell the sender, and nobody else, of all that objects grow by from now on, as <see cref="Grew"/>.</summary>
+    /// <summary>Subscribes the sender to <see cref="Grew"/> for all objects. It replaces the previous subscriber.</summary>
     internal sealed record Watch
     {
         public static readonly Watch Instance = new();
     }
 
-    /// <summary>An object has grown, to so many bytes.</summary>
+    /// <summary>Reports an object's new total size in bytes after a commit.</summary>
     internal sealed record Grew(ContentHash ObjectId, long Bytes);
 
-    /// <summary>Published on the event stream when the store has failed. Writes are refused for good, or until <see cref="JournalWritesAgain"/>.</summary>
+    /// <summary>
+    /// Published on the event stream when the store fails. Writes fail until a restart or, after a transient error, until the store recovers.
+    /// </summary>
     public sealed record JournalFailed(JournalFault Fault, string Reason);
 
-    /// <summary>Published on the event stream when a store that was full, say, has taken a write.</summary>
+    /// <summary>Published on the event stream when the store accepts writes again after a transient error, such as a full disk.</summary>
     internal sealed record JournalWritesAgain
     {
         public static readonly JournalWritesAgain Instance = new();

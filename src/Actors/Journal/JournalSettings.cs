@@ -4,45 +4,45 @@ using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Kind of store that a node has.</summary>
+/// <summary>The kind of store that a node uses.</summary>
 public enum JournalProvider
 {
-    /// <summary>One file in the data folder; memory where there is no data folder.</summary>
+    /// <summary>A SQLite file in the data folder. Without a data folder, the node stores its data in memory.</summary>
     Sqlite,
-    /// <summary>Nothing outlives the node.</summary>
+    /// <summary>A store in memory, whose data is lost when the node stops.</summary>
     Memory,
-    /// <summary>A database that the nodes of a deployment share.</summary>
+    /// <summary>A PostgreSQL database that the nodes of a deployment share.</summary>
     PostgreSql,
-    /// <summary>Akka's own journal, for those who run one: Akka.Persistence.Sql on PostgreSQL or SQLite. Comes with Hhs.Cluster.</summary>
+    /// <summary>An Akka.Persistence.Sql journal on PostgreSQL or SQLite, for apps that already run one. It needs the package Hhs.Cluster.</summary>
     AkkaPersistence,
 }
 
-/// <summary>The store, and bounds of the group commit. HOCON: <c>hhs.journal</c>, where each key is explained.</summary>
+/// <summary>Settings of the store and limits of the group commit. The HOCON section <c>hhs.journal</c> explains each key.</summary>
 public sealed record JournalSettings
 {
-    /// <summary>Which store.</summary>
+    /// <summary>The kind of store to use.</summary>
     public JournalProvider Provider { get; init; } = JournalProvider.Sqlite;
 
-    /// <summary>The database, for <see cref="JournalProvider.PostgreSql"/>.</summary>
+    /// <summary>The database settings for <see cref="JournalProvider.PostgreSql"/>.</summary>
     public PostgresSettings PostgreSql { get; init; } = new();
 
-    /// <summary>Akka's journal, for <see cref="JournalProvider.AkkaPersistence"/>.</summary>
+    /// <summary>The plugin settings for <see cref="JournalProvider.AkkaPersistence"/>.</summary>
     public AkkaPersistenceSettings AkkaPersistence { get; init; } = new();
 
-    /// <summary>Whether the store is one that several nodes can have open.</summary>
+    /// <summary>Whether several nodes can have the store open at once.</summary>
     internal bool IsShared => Provider == JournalProvider.PostgreSql || (Provider == JournalProvider.AkkaPersistence && AkkaPersistence.IsShared);
 
-    /// <summary>Most entries in one commit; what is beyond waits for the next.</summary>
+    /// <summary>The maximum number of entries in one commit. Further batches wait for the next commit, and a larger batch is committed alone.</summary>
     public int CommitEntriesMax { get; init; } = 4096;
 
-    /// <summary>Most bytes in one commit; a single batch may be larger, and then has a commit of its own.</summary>
+    /// <summary>The maximum number of bytes in one commit. A larger batch is committed alone.</summary>
     public long CommitBytesMax { get; init; } = 8 << 20;
 
-    /// <summary>Most bytes waiting for a commit; an append beyond it is refused at once as <see cref="JournalFault.Overloaded"/>.</summary>
+    /// <summary>The maximum number of bytes that wait for a commit. An append beyond it fails at once with <see cref="JournalFault.Overloaded"/>.</summary>
     public long PendingBytesMax { get; init; } = 64 << 20;
 
-    /// <summary>Reads the section <c>hhs.journal</c> of a configuration that has <c>reference.conf</c> below it.</summary>
-    /// <exception cref="ConfigurationException">A bound makes no sense; the message names the key.</exception>
+    /// <summary>Reads the section <c>hhs.journal</c> of a configuration that has <c>reference.conf</c> as its fallback.</summary>
+    /// <exception cref="ConfigurationException">A value is invalid. The message names the key.</exception>
     public static JournalSettings FromConfig(Config config)
     {
         var read = new ConfigReader(config);
@@ -67,7 +67,7 @@ public sealed record JournalSettings
             Plugin = config.GetString("hhs.journal.akka-persistence.plugin") ?? "",
             Prefix = config.GetString("hhs.journal.akka-persistence.prefix") ?? "",
             GiveUpAfter = read.Time("hhs.journal.akka-persistence.give-up-after"),
-            // Held by who uses it, and by nobody else: it may have a password.
+            // The configuration may contain a password, so it is retained only if this provider is used.
             Config = Chosen(read) == JournalProvider.AkkaPersistence ? config : AkkaPersistenceSettings.None,
         };
         string? why = Chosen(read) == JournalProvider.AkkaPersistence ? settings.Nonsense() : settings.BadNames();

@@ -3,38 +3,38 @@ using Hhs.Actors.Private;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Opens the store that the settings say.</summary>
+/// <summary>Opens the store that the settings select.</summary>
 [EditorBrowsable(Never)] public static class JournalStore
 {
-    /// <summary>Name of the SQLite store in a data folder.</summary>
+    /// <summary>The file name of the SQLite store in a data folder.</summary>
     public const string FileName = KeyFile.NodeStore;
 
-    /// <summary>Name of the lock by which the commands of a data folder take turns at a shared store.</summary>
+    /// <summary>The name of the lock that lets only one command of a data folder use a shared store at a time.</summary>
     internal const string CommandsName = "commands";
 
     /// <summary>Opens the store of a node.</summary>
-    /// <param name="settings">Which, and where the database is.</param>
-    /// <param name="directory">The data folder; null where there is none.</param>
-    /// <exception cref="JournalException">It cannot be used; the fault says why.</exception>
-    /// <exception cref="Akka.Configuration.ConfigurationException">This program has no such store, or its settings make no sense.</exception>
+    /// <param name="settings">The kind of store and the address of its database.</param>
+    /// <param name="directory">The data folder, or null if there is none.</param>
+    /// <exception cref="JournalException">The store cannot be used. The fault gives the reason.</exception>
+    /// <exception cref="Akka.Configuration.ConfigurationException">The program lacks the package for this store, or the settings are invalid.</exception>
     public static IJournal Open(JournalSettings settings, string? directory) => Open(settings, directory, tell: null);
 
-    /// <summary>As <see cref="Open(JournalSettings, string)"/>, telling what takes long; cancelled, it waits no longer for a server that is away.</summary>
+    /// <summary>Opens the store, and logs slow steps and warnings. Cancellation ends the wait for an unreachable server.</summary>
     internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel = default)
     {
         var journal = OpenAsItIs(settings, directory, tell, cancel);
-        // Any folder will do to look at a database. Half of its recovery phrase goes only into the folder of a node.
-        // So only a store that brings its own key file is tidied here.
+        // A command can open a database from any folder, but half of the recovery phrase may be written only into a node's folder.
+        // So the stored phrase is cleaned up only if the store has its own key file.
         if (journal is IKeepsPhrase { RecoveryKey: not null }) new PersonSetting(journal).Tidy(tell);
         return journal;
     }
 
-    /// <summary>The store of a node, with the key file of its recovery phrase in the node's folder.</summary>
-    /// <param name="given">A store that the host has opened; null opens the one that the settings say.</param>
-    /// <param name="settings">Which, and where the database is.</param>
-    /// <param name="directory">The data folder; null where there is none.</param>
-    /// <param name="tell">Told what takes long, and what could not be erased.</param>
-    /// <param name="cancel">Ends the wait for a server that is away.</param>
+    /// <summary>Opens the store for a node, and uses the node's folder for the key file of the recovery phrase.</summary>
+    /// <param name="given">A store that the host has already opened, or null to open the one that the settings select.</param>
+    /// <param name="settings">The kind of store and the address of its database.</param>
+    /// <param name="directory">The data folder, or null if there is none.</param>
+    /// <param name="tell">Receives log messages about slow steps, and about old values that could not be erased.</param>
+    /// <param name="cancel">Ends the wait for an unreachable server.</param>
     internal static IJournal OpenForNode(IJournal? given, JournalSettings settings, string? directory, Action<string> tell, CancellationToken cancel)
     {
         var journal = given ?? OpenAsItIs(settings, directory, tell, cancel);
@@ -58,16 +58,16 @@ namespace Hhs.Actors.Journal;
         return journal;
     }
 
-    /// <summary>Keeps a data folder for one process where the store in it does not do so by itself; null if there is nothing to keep.</summary>
-    /// <remarks>A command on a shared store keeps other commands out, which would take its objects from it. A node can start beside it.</remarks>
-    /// <exception cref="JournalException">Another process has it.</exception>
+    /// <summary>Locks a data folder for this process. Returns null if there is no folder, or if the store is SQLite, which locks itself.</summary>
+    /// <remarks>A command on a shared store locks out only other commands, which would take over its objects. A node can still start.</remarks>
+    /// <exception cref="JournalException">Another process holds the lock.</exception>
     internal static IDisposable? Lock(JournalSettings settings, string? directory, bool isCommand)
     {
         if (directory is null || settings.Provider == JournalProvider.Sqlite) return null;
         return StoreLock.Take(Path.Combine(directory, isCommand && settings.IsShared ? CommandsName : FileName));
     }
 
-    /// <summary>Whether a command of a data folder has its turn at the shared store.</summary>
+    /// <summary>Returns whether a command currently holds the data folder's lock on the shared store.</summary>
     internal static bool HasCommand(string directory)
     {
         string turn = Path.Combine(directory, CommandsName);

@@ -4,7 +4,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Ends all waits for a server that is away when the node stops. An actor that waits cannot stop, and the node stops after its actors.</summary>
+/// <summary>Ends all waits for an unreachable database when the node stops. Otherwise a blocked actor would keep the node from stopping.</summary>
 internal sealed class OutageEndActor : HandlerActor
 {
     private readonly Outage _outage;

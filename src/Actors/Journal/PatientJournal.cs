@@ -3,10 +3,10 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>View of a store whose calls wait for its server beyond <c>give-up-after</c>, until it is back or the node ends.</summary>
+/// <summary>Wraps a store so that its calls retry beyond <c>give-up-after</c>, until the server is reachable again or the node stops.</summary>
 /// <remarks>
-/// For actors that ask the store in the middle of their bookkeeping, such as a relay: a failure would leave that half done.
-/// Calls that change or walk the log of an object are passed on as they are, because they cannot simply be repeated.
+/// It serves actors that call the store in the middle of their bookkeeping, such as a relay, where a failure would leave that half done.
+/// Calls that change or scan an object's log are not retried, because they cannot simply be repeated.
 /// </remarks>
 internal sealed class PatientJournal : IJournal
 {
@@ -14,7 +14,7 @@ internal sealed class PatientJournal : IJournal
 
     private PatientJournal(IServerStore store) => _store = store;
 
-    /// <summary>The view of a store; the store itself if it has no server.</summary>
+    /// <summary>Wraps the store if it uses a database server, and otherwise returns it unchanged.</summary>
     public static IJournal Of(IJournal journal) => journal is IServerStore store ? new PatientJournal(store) : journal;
 
     public JournalOpening Opening => _store.Opening;
@@ -61,7 +61,7 @@ internal sealed class PatientJournal : IJournal
 
     public void ForgetQuarantine() => _store.ForgetQuarantine();
 
-    /// <summary>Does nothing: the store is the node's.</summary>
+    /// <summary>Does nothing, because the node owns the store.</summary>
     public void Dispose()
     {
     }
@@ -76,7 +76,7 @@ internal sealed class PatientJournal : IJournal
             }
             catch (JournalException away) when (away is { MayPass: true, Fault: not JournalFault.Full } && !_store.Outage.IsEnding)
             {
-                Thread.Sleep(Pause);   // give-up-after can be zero
+                Thread.Sleep(Pause);   // Pause between attempts, because give-up-after can be very short.
             }
         }
     }

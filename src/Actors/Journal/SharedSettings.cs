@@ -1,15 +1,15 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Messages about settings that several nodes keep in one store.</summary>
+/// <summary>Messages about the settings that several nodes share in one store.</summary>
 internal static class SharedSettings
 {
-    /// <summary>Another node may have set who is blocked, or to whom objects are offered: look again.</summary>
+    /// <summary>Asks an actor to reload the blocked peers and the allow lists, because another node may have changed them.</summary>
     internal sealed record Read
     {
         public static readonly Read Instance = new();
     }
 
-    /// <summary>Published on the event stream when this node has set one of them.</summary>
+    /// <summary>Published on the event stream when this node has changed a shared setting.</summary>
     internal sealed record Changed
     {
         public static readonly Changed Instance = new();

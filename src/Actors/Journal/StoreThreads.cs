@@ -2,10 +2,10 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The threads on which a node's actors ask the store what may take as long as a database is away: those of <c>hhs.objects.dispatcher</c>.</summary>
+/// <summary>Runs store calls on the threads of <c>hhs.objects.dispatcher</c>, because they can block for as long as a database is unreachable.</summary>
 internal static class StoreThreads
 {
-    /// <summary>Answers what the work answers, or fails as it does. Waits for its turn: there are few such threads.</summary>
+    /// <summary>Queues the work for one of those few threads, and returns its result or its exception.</summary>
     public static Task<T> AskAsync<T>(ActorSystem system, Func<T> work)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -15,7 +15,7 @@ internal static class StoreThreads
             {
                 done.SetResult(work());
             }
-            catch (Exception failure)   // whatever it is, it is the asker's to judge
+            catch (Exception failure)   // The caller handles every exception.
             {
                 done.SetException(failure);
             }

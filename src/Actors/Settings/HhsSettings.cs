@@ -17,129 +17,133 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Settings;
 
-/// <summary>Settings of a node. Made in code, or read from HOCON by <see cref="FromConfig"/>; reference.conf explains each key.</summary>
+/// <summary>
+/// Settings of a node. Create them in code, or read them from HOCON with <see cref="FromConfig"/>. The file reference.conf explains each key.
+/// </summary>
 public sealed record HhsSettings
 {
-    /// <summary>Folder of the store and the identity; null keeps everything in memory, under a new identity.</summary>
+    /// <summary>The folder for the store and the identity. If null, the node keeps everything in memory and gets a new identity.</summary>
     public string? DataDirectory { get; init; }
 
-    /// <summary>A store that the host has opened, in place of one in the data folder; disposed of when the node stops.</summary>
+    /// <summary>A store that you have already opened, to use instead of one in the data folder. The node disposes it when it stops.</summary>
     public IJournal? Store { get; init; }
 
-    /// <summary>Who keeps the objects: the actor answers what <see cref="ObjectsActor"/> does, which keeps them on this node alone.</summary>
+    /// <summary>
+    /// Creates the actor that manages the objects. It must handle the messages of <see cref="ObjectsActor"/>, the default, which runs them on this node.
+    /// </summary>
     public Func<ObjectServices, Props> Registry { get; init; } = ObjectsActor.Props;
 
-    /// <summary>Where that runs which is to run once among all nodes that act as one peer.</summary>
+    /// <summary>Hosts the actors that must run only once among all nodes that act as one peer.</summary>
     internal ISingletonHost Singletons { get; init; } = LocalSingletons.Instance;
 
-    /// <summary>Whether the node is for what is here, and will never be told of a peer.</summary>
+    /// <summary>Whether the node works only on local data, and will never be given a peer.</summary>
     internal bool IsOffline { get; init; }
 
-    /// <summary>Whether the command line runs the node. Only such a node carries out the commands of other processes.</summary>
+    /// <summary>Whether the command line runs the node. Only such a node executes commands from other processes.</summary>
     internal bool IsCommandLine { get; init; }
 
-    /// <summary>Cancelled when whoever starts the node waits no longer: neither is it to wait for its store then.</summary>
+    /// <summary>Cancelled when the caller stops waiting for the node to start. The node then stops waiting for its store.</summary>
     internal CancellationToken GivenUp { get; init; }
 
-    /// <summary>The node's identity; null takes the one on disk, and makes it if there is none.</summary>
+    /// <summary>The node's identity. If null, it is read from the identity file, which is created if needed.</summary>
     public SecretKey? Identity { get; init; }
 
-    /// <summary>File of the identity; null has it in the data folder.</summary>
+    /// <summary>The path of the identity file. If null, the file is in the data folder.</summary>
     public string? IdentityPath { get; init; }
 
-    /// <summary>Answers the passphrase of that file. Called only if it has one.</summary>
+    /// <summary>Returns the passphrase of the identity file. It is called only if the file has one.</summary>
     public Func<string?>? IdentityPassphrase { get; init; }
 
-    /// <summary>The writer's name that others see in an object's history; null for none. It is cut at 47 UTF-16 units, and proves nothing.</summary>
+    /// <summary>The writer's name that others see in an object's history, or null for none. It is cut to 47 UTF-16 units, and is not verified.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Whether each write tells its time to everybody who can read the object.</summary>
+    /// <summary>Whether each write records its time, which every reader of the object can see.</summary>
     public bool Times { get; init; } = true;
 
-    /// <summary>Both, as writes need them.</summary>
+    /// <see cref="Name"/> and <see cref="Times"/> in the form that writes use.
     internal StampSettings Stamps => new(Name, Times);
 
-    /// <summary>Addresses to accept connections on, such as <c>ws://127.0.0.1:4000</c>; port 0 takes a free one.</summary>
+    /// <summary>The addresses on which to accept connections, such as <c>ws://127.0.0.1:4000</c>. Port 0 selects a free port.</summary>
     public IReadOnlyList<Uri> Listen { get; init; } = [];
 
-    /// <summary>Peers to stay connected to.</summary>
+    /// <summary>The peers to stay connected to.</summary>
     public IReadOnlyList<PeerAddress> Peers { get; init; } = [];
 
-    /// <summary>Relays through which others can call this node, wherever it is: it stands by there, and tells them of no object.</summary>
+    /// <summary>The blind relays through which peers can reach this node. The node stays connected to them, and reveals no object to them.</summary>
     public IReadOnlyList<PeerAddress> Via { get; init; } = [];
 
-    /// <summary>Whether peers on the same network are found without an address. It tells everybody there that a node is here, and only peers which.</summary>
+    /// <summary>Whether to discover peers on the local network. Everyone there can see that a node exists, but only its peers learn which one.</summary>
     public bool Lan { get; init; }
 
-    /// <summary>Whether not even a command that looks for somebody may turn <see cref="Lan"/> on.</summary>
+    /// <summary>Whether local network discovery is forbidden, even for a command that would turn <see cref="Lan"/> on to find a peer.</summary>
     internal bool IsNeverOnLan { get; init; }
 
-    /// <summary>Whether members of the same objects are told of one another, and of where they can be dialled.</summary>
+    /// <summary>Whether to use peer exchange, in which peers that share an object learn each other's addresses.</summary>
     public bool Introduce { get; init; } = true;
 
-    /// <summary>The addresses that others can dial this node at, to be announced to trackers; none means those of <see cref="Listen"/>.</summary>
+    /// <summary>The addresses at which peers can dial this node, to announce to trackers. If empty, those of <see cref="Listen"/> are used.</summary>
     public IReadOnlyList<Uri> Announce { get; init; } = [];
 
-    /// <summary>Trackers to announce to and to find peers by.</summary>
+    /// <summary>The trackers at which the node announces itself and finds peers.</summary>
     public IReadOnlyList<TrackerAddress> Trackers { get; init; } = [];
 
-    /// <summary>Transports beside WebSocket and TCP, by their schemes; an in-memory one for tests.</summary>
+    /// <summary>Transports in addition to WebSocket and TCP, such as an in-memory one for tests. An address selects a transport by its scheme.</summary>
     public IReadOnlyList<ITransport> ExtraTransports { get; init; } = [];
 
-    /// <summary>The types that the node interprets.</summary>
+    /// <summary>The data types that the node understands.</summary>
     public TypeRegistry Types { get; init; } = TypeRegistry.BuiltIn;
 
-    /// <summary>Version of the TypeScript original that objects of its types are shared with, unless another is chosen or their logs show one.</summary>
-    /// <remarks><see cref="OriginalVersion"/> has those that are known.</remarks>
+    /// <summary>The version of the TypeScript implementation to assume for objects of its types, unless another is chosen or their logs show one.</summary>
+    /// <remarks><see cref="OriginalVersion"/> lists the known versions.</remarks>
     public string Original { get; init; } = OriginalVersion.Newest;
 
-    /// <summary>The types, with what is assumed of the original's objects.</summary>
+    /// <see cref="Types"/> with the rules of the TypeScript version that <see cref="Original"/> selects.
     internal TypeRegistry TypesWithRules => Types.Assuming(OriginalVersion.Find(Original));
 
-    /// <summary>Whether to talk to nobody who cannot use our own key agreement (the original cannot).</summary>
+    /// <summary>Whether to refuse peers that lack this library's key agreement, as the TypeScript implementation does.</summary>
     public bool RefuseOriginal { get; init; }
 
-    /// <summary>Bounds of the group commit.</summary>
+    /// <summary>The kind of store, and the limits of the group commit.</summary>
     public JournalSettings Journal { get; init; } = new();
 
-    /// <summary>Bounds of objects.</summary>
+    /// <summary>Limits and timeouts of open objects.</summary>
     public ObjectSettings Objects { get; init; } = new();
 
     /// <summary>Rules for fetching and deleting attachments.</summary>
     public AttachmentSettings Attachments { get; init; } = new();
 
-    /// <summary>Bounds of connections.</summary>
+    /// <summary>Limits and timeouts of connections.</summary>
     public ConnectionLimits Transport { get; init; } = new();
 
-    /// <summary>Certificates of <c>wss://</c>.</summary>
+    /// <summary>The TLS certificates for <c>wss://</c> addresses.</summary>
     public TlsSettings Tls { get; init; } = new();
 
-    /// <summary>Bounds and paces of dialling and sessions.</summary>
+    /// <summary>Limits and intervals of dialling and sessions.</summary>
     public MeshSettings Mesh { get; init; } = new();
 
-    /// <summary>How peers are found.</summary>
+    /// <summary>Settings of peer discovery.</summary>
     public DiscoverySettings Discovery { get; init; } = new();
 
-    /// <summary>Bounds and paces of the sync protocol.</summary>
+    /// <summary>Limits and intervals of the sync protocol.</summary>
     public SyncSettings Sync { get; init; } = SyncSettings.Default;
 
-    /// <summary>Bounds and paces of what is said to trackers.</summary>
+    /// <summary>Limits and intervals of requests to trackers.</summary>
     public TrackerClientSettings TrackerClient { get; init; } = new();
 
-    /// <summary>Whether and how the node hosts what peers ask it for.</summary>
+    /// <summary>Relay settings: whether and how the node hosts objects for its peers.</summary>
     public RelaySettings Relay { get; init; } = new();
 
-    /// <summary>The wall clock, by which writes are stamped and a relay forgets.</summary>
+    /// <summary>The wall clock. It gives writes their time, and decides when a relay deletes unused objects.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Bounds and paces of a tracker, for a process that is one.</summary>
+    /// <summary>Limits and intervals of the tracker, if this process runs one.</summary>
     public TrackerServerSettings Tracker { get; init; } = new();
 
-    /// <summary>The configuration that every key has its default in.</summary>
+    /// <summary>The content of reference.conf, which has the default of every key.</summary>
     public static Config Reference { get; } = ConfigurationFactory.FromResource<HhsSettings>("Hhs.Actors.reference.conf");
 
-    /// <summary>Reads the section <c>hhs</c>; keys that are not set have the defaults of reference.conf.</summary>
-    /// <exception cref="ConfigurationException">A key is not known, or a value makes no sense; the message names the key.</exception>
+    /// <summary>Reads the section <c>hhs</c>. Keys that are not set get their defaults from reference.conf.</summary>
+    /// <exception cref="ConfigurationException">A key is unknown, or a value is invalid. The message names the key.</exception>
     public static HhsSettings FromConfig(Config config)
     {
         UnknownKeys.Refuse(config, Reference);
@@ -201,8 +205,8 @@ public sealed record HhsSettings
         };
     }
 
-    /// <summary>The same with whole paths: the program may go to another folder while the node runs.</summary>
-    /// <exception cref="ArgumentException">A path is empty, or an address is not whole; the message names the setting.</exception>
+    /// <summary>Returns a copy with absolute paths, because the working directory may change while the node runs.</summary>
+    /// <exception cref="ArgumentException">A path is empty, or an address is not absolute. The message names the setting.</exception>
     internal HhsSettings Rooted()
     {
         RequireWhole(nameof(Listen), Listen);

@@ -9,22 +9,22 @@ using Argon2Parameters = NSec.Cryptography.Argon2Parameters;
 
 namespace Hhs.Actors.Settings;
 
-/// <summary>A node's identity on disk: JSON with suite, public key and secret key in Base64, readable by its owner only.</summary>
-/// <remarks>The original's tracker keeps the same fields. With a passphrase it is a <see cref="SealedIdentity"/>.</remarks>
+/// <summary>A node's identity file: JSON with the signature suite and both keys in Base64, readable only by its owner.</summary>
+/// <remarks>The TypeScript version's tracker stores the same fields. A file with a passphrase has the format of <see cref="SealedIdentity"/>.</remarks>
 [EditorBrowsable(Never)] public static class IdentityFile
 {
-    /// <summary>Name of the file in a data folder.</summary>
+    /// <summary>The name of the identity file in a data folder.</summary>
     public const string Name = "identity.json";
 
-    /// <summary>Where the settings have it; null where nothing is kept on disk.</summary>
+    /// <summary>Returns the path of the identity file for these settings, or null if the identity is not stored on disk.</summary>
     public static string? PathOf(HhsSettings settings) =>
         settings.IdentityPath ?? (settings.DataDirectory is { } directory ? Path.Combine(directory, Name) : null);
 
-    /// <summary>Reads an identity; null if there is no such file.</summary>
+    /// <summary>Reads an identity. Returns null if the file does not exist.</summary>
     /// <exception cref="IdentityFileException">The file is damaged, or everybody can read it.</exception>
     public static SecretKey? TryLoad(string path) => TryLoad(path, passphrase: null);
 
-    /// <summary>As <see cref="TryLoad(string)"/>, asking for the passphrase if the file has one, and telling who else can read it.</summary>
+    /// <summary>Reads an identity, and asks for the passphrase if the file has one. Logs a warning if other users can read the file.</summary>
     internal static SecretKey? TryLoad(string path, Func<string?>? passphrase, Action<string>? tell = null) =>
         !File.Exists(path) ? null : Read(path, tell) switch
         {
@@ -32,7 +32,7 @@ namespace Hhs.Actors.Settings;
             var (key, _) => key,
         };
 
-    /// <summary>The public key, which needs no passphrase; null if there is no such file.</summary>
+    /// <summary>Returns the public key, which needs no passphrase, or null if the file does not exist.</summary>
     internal static PublicKey? PublicKeyOf(string path)
     {
         if (!File.Exists(path)) return null;
@@ -40,7 +40,7 @@ namespace Hhs.Actors.Settings;
         return locked is null ? key!.PublicKey : new(Suite, locked.PublicKey);
     }
 
-    /// <summary>Whether there is such a file, and it has a passphrase.</summary>
+    /// <summary>Returns whether the file exists and has a passphrase.</summary>
     internal static bool HasPassphrase(string path) => File.Exists(path) && Read(path, tell: null).Sealed is not null;
 
     private static (SecretKey? Key, SealedIdentity? Sealed) Read(string path, Action<string>? tell)
@@ -49,7 +49,7 @@ namespace Hhs.Actors.Settings;
         try
         {
             string text = File.ReadAllText(path);
-            // Our own reader: .NET's takes long to load, for each command.
+            // Use this library's JSON reader, because loading System.Text.Json would slow down every command.
             if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var json, out var fault)) throw new FormatException($"{fault.Detail}.");
             string suite = TextIn(json, "suite");
             if (suite == SealedIdentity.SuiteName)
@@ -77,23 +77,23 @@ namespace Hhs.Actors.Settings;
         return key.PublicKey.Key.Span.SequenceEqual(locked.PublicKey) ? key : throw NotItsPublicKey(path);
     }
 
-    /// <summary>Reads an identity, or makes one there.</summary>
+    /// <summary>Reads an identity, or creates one if the file does not exist.</summary>
     /// <exception cref="IdentityFileException">The file is damaged, or everybody can read it.</exception>
     public static SecretKey LoadOrCreate(string path) => LoadOrCreate(path, passphrase: null);
 
-    /// <summary>As <see cref="LoadOrCreate(string)"/>, asking for the passphrase if the file has one, and telling who else can read it.</summary>
+    /// <summary>Reads or creates an identity, and asks for the passphrase if the file has one. Logs a warning if other users can read the file.</summary>
     internal static SecretKey LoadOrCreate(string path, Func<string?>? passphrase, Action<string>? tell = null) =>
         TryLoad(path, passphrase, tell) ?? Create(path, passphrase);
 
-    /// <summary>Writes an identity, in the place of the same one if there is a file.</summary>
-    /// <param name="path">Where.</param>
+    /// <summary>Writes an identity. An existing file is replaced only if it holds the same identity.</summary>
+    /// <param name="path">The identity file.</param>
     /// <param name="key">The identity.</param>
-    /// <param name="passphrase">What opens it from now on; empty for nothing.</param>
-    /// <param name="cost">What it costs to try a passphrase.</param>
+    /// <param name="passphrase">The new passphrase, or an empty string for none.</param>
+    /// <param name="cost">The Argon2 parameters, which set the cost of guessing a passphrase.</param>
     internal static void Save(string path, SecretKey key, string passphrase, Argon2Parameters cost)
     {
         byte[] text = passphrase.Length == 0 ? Plain(key) : SealedIdentity.Seal(key, passphrase, cost).Write();
-        // A link stays, and no key without a passphrase behind it.
+        // Replace the target of a symbolic link. Replacing the link itself would leave the old, unprotected key on disk.
         if (File.Exists(path)) path = RealPath.Of(path);
         using var turn = TakeTurn(path);
         if (PublicKeyOf(path) is { } there && there.KeyId != key.KeyId)
@@ -101,8 +101,8 @@ namespace Hhs.Actors.Settings;
         Write(path, text, overwrite: true);
     }
 
-    // Kubernetes mounts a volume for a group at each start of a pod, and gives the group its rights each time.
-    // Some disks, such as FAT, give everybody the same rights.
+    // Removes other users' access to the file. Group access is removed silently, because Kubernetes grants it again at each start of a pod.
+    // Access for everybody is an error, except on disks such as FAT, which give everybody the same permissions.
     [UnsupportedOSPlatform("windows")]
     private static void KeepToOwner(string path, Action<string>? tell)
     {
@@ -116,13 +116,13 @@ namespace Hhs.Actors.Settings;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Somebody else's file, or a disk that knows no rights.
+            // The file belongs to another user, or the disk has no permissions.
         }
         if ((File.GetUnixFileMode(path) & Others) != 0)
             tell?.Invoke($"{path} is readable by other users, and its permissions cannot be changed there: they can act as this node");
     }
 
-    // Whether a file here can be its owner's alone.
+    // Returns whether a file in this folder can be restricted to its owner.
     [UnsupportedOSPlatform("windows")]
     private static bool KeepsRights(string path)
     {
@@ -168,7 +168,7 @@ namespace Hhs.Actors.Settings;
         return json.WrittenSpan.ToArray();
     }
 
-    // Written whole under another name and moved, so that no crash leaves half an identity.
+    // Write a temporary file and rename it, so that a crash cannot leave half an identity.
     private static void Write(string path, byte[] text, bool overwrite)
     {
         string draft = $"{path}.{Path.GetRandomFileName()}";
@@ -191,7 +191,7 @@ namespace Hhs.Actors.Settings;
         }
     }
 
-    // On Unix, File.Move looks whether the target is there before it moves: of several who make one at once the last would win.
+    // Takes a lock file. On Unix, File.Move checks for the target and moves in two steps, so concurrent creators could overwrite each other.
     private static FileStream TakeTurn(string path)
     {
         string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
@@ -226,9 +226,9 @@ namespace Hhs.Actors.Settings;
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | Everybody;
 }
 
-/// <summary>The identity cannot be used; the message says what to do.</summary>
+/// <summary>Thrown when an identity file cannot be used. The message says what to do.</summary>
 public sealed class IdentityFileException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>Whether another passphrase would do.</summary>
+    /// <summary>Whether the passphrase was missing or wrong, so that another one may succeed.</summary>
     internal bool IsAboutPassphrase { get; init; }
 }

@@ -9,23 +9,23 @@ using NSec.Cryptography;
 
 namespace Hhs.Actors.Settings;
 
-/// <summary>Identity file with a passphrase: the secret key, sealed under a key that Argon2id derives.</summary>
+/// <summary>An identity file with a passphrase. The secret key is encrypted with a key that Argon2id derives from the passphrase.</summary>
 /// <param name="Suite">Always <see cref="SuiteName"/>.</param>
-/// <param name="PublicKey">Bytes of the public key, which anybody may read.</param>
-/// <param name="MemoryKiB">Memory that the derivation takes.</param>
-/// <param name="Passes">How often it goes through it.</param>
-/// <param name="Salt">Random, and new whenever the file is written: each derived key seals once.</param>
-/// <param name="SealedKey">The secret key's seed, and the tag that authenticates all fields.</param>
+/// <param name="PublicKey">The public key, which is not encrypted.</param>
+/// <param name="MemoryKiB">The memory that the key derivation uses, in KiB.</param>
+/// <param name="Passes">The number of passes over that memory.</param>
+/// <param name="Salt">Random bytes, new for each write, so that each derived key encrypts only once.</param>
+/// <param name="SealedKey">The encrypted seed of the secret key, and the tag that authenticates all fields.</param>
 /// <remarks>Source: docs/protocol/identities.md#identity-files.</remarks>
 internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int MemoryKiB, int Passes, byte[] Salt, byte[] SealedKey)
 {
-    /// <summary>Released programs that know no passphrases say that they do not know this suite, and leave the file alone.</summary>
+    /// <summary>The suite name of such files. Releases without passphrases report it as unknown, and leave the file unchanged.</summary>
     public const string SuiteName = "ed25519-with-passphrase";
 
-    /// <summary>What a derivation costs, unless a test says otherwise.</summary>
+    /// <summary>The default cost of the key derivation. Tests may pass another.</summary>
     public static readonly Argon2Parameters Cost = new() { DegreeOfParallelism = 1, MemorySize = 256 << 10, NumberOfPasses = 3 };
 
-    /// <summary>Seals a key.</summary>
+    /// <summary>Encrypts a secret key with a passphrase.</summary>
     public static SealedIdentity Seal(SecretKey key, string passphrase, Argon2Parameters cost)
     {
         byte[] seed = new byte[SecretKey.SeedBytes], salt = new byte[SaltBytes];
@@ -36,14 +36,14 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
         return open with { SealedKey = Cipher.Encrypt(derived, Nonce, open.Fields(), seed) };
     }
 
-    /// <summary>The secret key's seed; null if the passphrase is another one, or a field was changed.</summary>
+    /// <summary>Decrypts the seed of the secret key. Returns null if the passphrase is wrong or a field was changed.</summary>
     public byte[]? Open(string passphrase)
     {
         using var derived = Derive(passphrase);
         return Cipher.Decrypt(derived, Nonce, Fields(), SealedKey);
     }
 
-    /// <summary>Reads a file, and refuses one that would take too much to open.</summary>
+    /// <summary>Parses the text of a file. Returns false if it is damaged, or if its key derivation cost is out of range.</summary>
     public static bool TryRead(string text, [NotNullWhen(true)] out SealedIdentity? identity, out string why)
     {
         (identity, why) = (null, "is damaged, or of a newer release");
@@ -67,7 +67,7 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
         return true;
     }
 
-    /// <summary>Text of the file.</summary>
+    /// <summary>Returns the content of the file as UTF-8 JSON.</summary>
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 
     private Key Derive(string passphrase)
@@ -87,11 +87,11 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
         }
     }
 
-    // Composed, as most keyboards type it. string.Normalize changes nothing without the system's culture data, which not every system has.
+    // Normalizes to NFC, the form that most keyboards produce. string.Normalize is avoided, because it does nothing on systems without culture data.
     private static byte[] Utf8(string passphrase) =>
         Encoding.UTF8.GetBytes(ENSNormalize.NF.NFC(string.Concat(passphrase.TrimEnd('\r', '\n').EnumerateRunes())));
 
-    // Values, not the file's text: an editor may have laid it out anew.
+    // Returns the authenticated data. It consists of the values instead of the file's text, because an editor may reformat the file.
     private byte[] Fields() => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"{Suite} {Convert.ToBase64String(PublicKey)} {MemoryKiB} {Passes} {Convert.ToBase64String(Salt)}"));
 
@@ -104,8 +104,8 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
 
     private const int PublicKeyBytes = 32;
     private const int SaltBytes = 16;
-    private const int SealedBytes = SecretKey.SeedBytes + 16;   // with its tag
-    private const int MemoryKiBMin = 8;   // Argon2's own
+    private const int SealedBytes = SecretKey.SeedBytes + 16;   // The 16 extra bytes are the authentication tag.
+    private const int MemoryKiBMin = 8;   // This is the minimum that Argon2 allows.
     private const int MemoryKiBMax = 1 << 20;
     private const int PassesMax = 16;
 }

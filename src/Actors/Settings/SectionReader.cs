@@ -32,7 +32,7 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
             ? address
             : throw new ConfigurationException($"hhs.announce: '{text}' is not an address, such as wss://node.example:443");
 
-    /// <summary>A site as browsers name it, without its usual port and a path; or <c>*</c>.</summary>
+    /// <summary>Parses a web origin into the form that browsers send, without a default port. It accepts <c>*</c>, and refuses a path.</summary>
     public string Origin(string text)
     {
         if (text == "*") return text;
@@ -48,7 +48,7 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
     {
         bool isIPv6 = text.Contains(':', StringComparison.Ordinal);
         string whole = text.Contains('/', StringComparison.Ordinal) ? text : $"{text}/{(isIPv6 ? 128 : 32)}";
-        // .NET would take 172.17/16 for 172.0.0.17/16.
+        // Require four parts in an IPv4 address, because .NET would read 172.17/16 as 172.0.0.17/16.
         if ((isIPv6 || text.Count('.') == 3) && IPNetwork.TryParse(whole, out var network)) return network;
         throw new ConfigurationException($"hhs.transport.trusted-proxies: '{text}' is not an IP address or a network, such as 172.17.0.1 or 10.0.0.0/8");
     }

@@ -6,5 +6,5 @@ internal static class BatchSize
     /// <summary>Returns the estimate in bytes.</summary>
     public static long Of(ObjectBatch batch) => batch.Entries.Sum(entry => (long)entry.Payload.Length + entry.Tags.Length + EntryOverheadBytes);
 
-    private const int EntryOverheadBytes = 256;   // the approximate size of a record's header, keys and checksums
+    private const int EntryOverheadBytes = 256;   // This is the approximate size of a record's header, keys and checksums.
 }

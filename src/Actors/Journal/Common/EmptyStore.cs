@@ -1,11 +1,11 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Guard against a store file of 0 bytes, as a full disk or a cloud folder leaves it. SQLite would make a new store in it.</summary>
-/// <remarks>A crash while the store is first made leaves 0 bytes, too. So a mark lies beside the file until the store is made.</remarks>
+/// <summary>Refuses a store file of 0 bytes, which a full disk or a cloud folder can leave. SQLite would silently create a new store in it.</summary>
+/// <remarks>A crash during the creation of a store also leaves 0 bytes. So a marker file exists beside the store until the creation is complete.</remarks>
 internal static class EmptyStore
 {
-    /// <summary>Marks a store that is not there yet as new. The caller has the store's lock.</summary>
-    /// <exception cref="JournalException">The store was there, and is empty now.</exception>
+    /// <summary>Creates the marker file if the store does not exist yet. The caller holds the store's lock.</summary>
+    /// <exception cref="JournalException">The store file is empty and has no marker, so its data was lost.</exception>
     public static void BeforeOpening(string path)
     {
         if (File.Exists(path + NewSuffix)) return;
@@ -14,7 +14,7 @@ internal static class EmptyStore
         if (!file.Exists) Try(() => File.WriteAllBytes(path + NewSuffix, []));
     }
 
-    /// <summary>The store is made.</summary>
+    /// <summary>Deletes the marker file, because the store has been created.</summary>
     public static void AfterOpening(string path)
     {
         if (File.Exists(path + NewSuffix)) Try(() => File.Delete(path + NewSuffix));
@@ -28,10 +28,10 @@ internal static class EmptyStore
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // SQLite meets the same fault, and its message names the cause.
+            // SQLite will run into the same error, and its message names the cause.
         }
     }
 
-    /// <summary>Ending of the mark's name.</summary>
+    /// <summary>The suffix of the marker file's name.</summary>
     internal const string NewSuffix = ".new";
 }

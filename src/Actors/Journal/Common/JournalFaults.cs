@@ -2,27 +2,27 @@ using SQLitePCL;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Turns SQLite's codes and the system's into faults that say what to do.</summary>
+/// <summary>Turns SQLite's result codes and file errors into exceptions whose messages tell the user what to do.</summary>
 internal static class JournalFaults
 {
     internal static JournalException FromSqlite(int code, string detail, string path, Exception? inner)
     {
-        // A page that its header promises is not in the file.
+        // A short read means that the file lacks a page that its header lists.
         if (code == raw.SQLITE_IOERR_SHORT_READ) code = raw.SQLITE_CORRUPT;
         int primary = code & 0xff;
         var fault = primary switch
         {
-            // Where there is no room for the files beside the store, SQLite speaks of an error of the disk.
+            // SQLite reports an I/O error if the disk has no space for the files beside the store.
             raw.SQLITE_IOERR when code == raw.SQLITE_IOERR_SHMSIZE || IsFull(path) => JournalFault.Full,
             raw.SQLITE_BUSY or raw.SQLITE_LOCKED => JournalFault.Locked,
             raw.SQLITE_FULL => JournalFault.Full,
             raw.SQLITE_NOTADB => JournalFault.NotADatabase,
             raw.SQLITE_CANTOPEN or raw.SQLITE_READONLY or raw.SQLITE_PERM or raw.SQLITE_AUTH => JournalFault.Unwritable,
-            // A missing table, a broken constraint: the schema was checked at opening, so the pages have changed since.
+            // The schema was checked at opening, so a missing table or a violated constraint means that the pages have changed since.
             raw.SQLITE_CORRUPT or raw.SQLITE_ERROR or raw.SQLITE_CONSTRAINT or raw.SQLITE_MISMATCH => JournalFault.Corrupt,
             _ => JournalFault.InputOutput,
         };
-        // What cannot be read because its disk is gone is damaged to SQLite, or cannot be opened.
+        // If the disk is gone, SQLite reports the file as damaged or as impossible to open.
         bool mayBeTheDisk = fault is JournalFault.Corrupt or JournalFault.InputOutput or JournalFault.Unwritable;
         if (mayBeTheDisk && IsAway(path)) (fault, detail) = (JournalFault.InputOutput, "its disk does not answer");
         string advice = fault == JournalFault.Full
@@ -37,7 +37,7 @@ internal static class JournalFaults
     internal static JournalException Of(JournalFault fault, string path, string detail, Exception? inner = null) =>
         new(fault, $"The journal {path}: {detail}. {Advice(fault)}", inner);
 
-    /// <summary>Where the disk is mounted that a file is on.</summary>
+    /// <summary>Returns the mount point of the disk that contains the file, or the file's full path if that is unknown.</summary>
     private static string DiskOf(string path)
     {
         path = Path.GetFullPath(path);
@@ -54,13 +54,13 @@ internal static class JournalFaults
         }
     }
 
-    /// <summary>Whether the disk of a store has failed, or was taken away.</summary>
+    /// <summary>Returns whether the disk of a store has failed or was removed.</summary>
     internal static bool IsAway(string path)
     {
         try
         {
-            // Closing the store's own file would release SQLite's locks on it, so this opens the file beside it.
-            // A read could be answered from memory. A flush has to be answered by the disk.
+            // Open the holder file, because closing the store's own file would release SQLite's locks on it.
+            // Flush instead of reading, because a read could be served from the cache.
             using var beside = File.OpenHandle(path + StoreLock.HolderSuffix, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             FileFlush.Flush(beside, path);
             return false;
@@ -77,7 +77,7 @@ internal static class JournalFaults
 
     private static bool IsFull(string path) => RoomBeside(path) < RoomToOpen;
 
-    /// <summary>Free bytes on the disk of a file; null where the system does not say.</summary>
+    /// <summary>Returns the free bytes on the disk that contains the file, or null if the system does not report them.</summary>
     internal static long? RoomBeside(string path)
     {
         try

@@ -1,13 +1,13 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Detection of stores that lie on another machine's disk.</summary>
+/// <summary>Detects that a store is on a network drive.</summary>
 /// <remarks>
 /// Another machine can open such a store at the same time. Some file servers have no locks, and two writers damage the store.
 /// These count as local: encrypted folders (gocryptfs), disks of other systems (ntfs-3g), and a virtual machine's host drives (9p of WSL, virtiofs).
 /// </remarks>
 internal static class NetworkDrive
 {
-    /// <summary>The kind of network drive that a file is on, such as <c>nfs4</c>; null if it is on none, as far as the system tells.</summary>
+    /// <summary>Returns the type of the network file system that a file is on, such as <c>nfs4</c>. Returns null if it is local or unknown.</summary>
     internal static string? Of(string path)
     {
         try
@@ -23,7 +23,7 @@ internal static class NetworkDrive
         }
         catch (ArgumentException)
         {
-            return "UNC";   // \\\\server\\share, which is no drive
+            return "UNC";   // DriveInfo rejects a UNC path, which names a server and a share.
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -31,7 +31,7 @@ internal static class NetworkDrive
         }
     }
 
-    // 36 35 0:98 /root /mount/point options - KIND source options
+    // Returns the file system type from lines of /proc/self/mountinfo, such as "36 35 0:98 /root /mount/point options - TYPE source options".
     internal static string? KindOf(FileNumber file, IEnumerable<string> mounts)
     {
         string disk = $" {(uint)file.Disk}:{file.Disk >> 32} ";

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Says how much of a store is in quarantine, for warnings, logs and health checks.</summary>
+/// <summary>Describes how much of a store is in quarantine, for warnings, logs and health checks.</summary>
 internal static class QuarantineSummary
 {
-    /// <summary>The number of missing entries, as a clause; null if there are none.</summary>
+    /// <summary>Returns a clause such as "3 entries are missing because the store is damaged", or null if there are no records.</summary>
     internal static string? Of(IReadOnlyList<QuarantinedRecord> records)
     {
         if (records.Count == 0) return null;
-        // A record without an entry can stand for many rows that are gone.
+        // A record without an entry hash can represent many lost rows.
         string bound = records.Any(record => record.Entry is null) ? "at least " : "";
         string entries = records.Count == 1 ? "entry is" : "entries are";
         return string.Create(CultureInfo.InvariantCulture, $"{bound}{records.Count} {entries} missing because the store is damaged");
@@ -21,6 +21,6 @@ internal static class QuarantineSummary
         if (Of(records) is { } missing) log?.Invoke($"Damage was found in object {records[0].ObjectId}: {missing}");
     }
 
-    /// <summary>What to do about missing entries.</summary>
+    /// <summary>The advice to the user about missing entries.</summary>
     internal const string Advice = "Sync with a peer that has them, or restore a backup";
 }

@@ -3,20 +3,20 @@ using System.Diagnostics;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Exclusive use of a store by one process: a lock of the operating system on a file beside it.</summary>
+/// <summary>Gives one process exclusive use of a store, through an operating system lock on a file beside it.</summary>
 /// <remarks>
-/// The system lets go when the holder ends in whatever way, SIGKILL included, so a crash leaves nothing to clean up. Who
-/// the holder is stands in a file of its own, since nobody else can read one that is locked.
+/// The system releases the lock when the process ends, even by SIGKILL, so a crash leaves nothing to clean up.
+/// The holder's process id and name are in a separate file, because other processes cannot read the locked one.
 /// </remarks>
 internal static class StoreLock
 {
-    // Taken by this process for what it is about to open.
+    // The locks that this process has taken in advance, by the full path of their store.
     private static readonly ConcurrentDictionary<string, FileStream> Reserved = new(StringComparer.Ordinal);
 
-    /// <summary>Takes the store, or what this process has reserved of it.</summary>
+    /// <summary>Locks the store, or returns the lock that this process has reserved for it. Dispose the stream to release the lock.</summary>
     internal static FileStream Take(string storePath) => Reserved.TryRemove(Path.GetFullPath(storePath), out var held) ? held : TakeAnew(storePath);
 
-    /// <summary>Takes the store for the next in this process that opens it. Disposing of the answer lets go, if nobody has.</summary>
+    /// <summary>Locks the store for the next <see cref="Take"/> in this process. Disposing the result releases the lock if it has not been taken.</summary>
     internal static IDisposable Reserve(string storePath)
     {
         storePath = Path.GetFullPath(storePath);
@@ -53,12 +53,12 @@ internal static class StoreLock
         }
         catch (Exception e) when (File.Exists(file) && (e is UnauthorizedAccessException || e.HResult == ReadOnlyFileSystem))
         {
-            // What was stored can still be read, and reading is enough to lock.
+            // A read-only store can still be read, and read access is enough to lock the file.
             return new(file, FileMode.Open, FileAccess.Read, FileShare.None, bufferSize: 1);
         }
     }
 
-    // Asked once: .NET tells a process's name only with the state of all its threads. A short one is whole where Linux has it.
+    // This process's id and name, computed once. On Linux a short name is read from /proc, because .NET would also read the state of all threads.
     private static readonly Lazy<string> Own = new(() =>
     {
         string name = OperatingSystem.IsLinux() ? File.ReadAllText("/proc/self/comm").TrimEnd('\n') : "";
@@ -67,7 +67,7 @@ internal static class StoreLock
         return $"{own.Id} {own.ProcessName}";
     });
 
-    /// <summary>Names this process as the holder of a store, and notes whether an app's node has the store: such a node takes no commands.</summary>
+    /// <summary>Writes this process into the holder file, and whether the store belongs to an app's node, which accepts no commands.</summary>
     internal static void SignAsHolder(string storePath, bool isApp)
     {
         try
@@ -76,17 +76,17 @@ internal static class StoreLock
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A name for a message is not worth a failure.
+            // The holder's name is used only in messages, so this error is ignored.
         }
     }
 
-    /// <summary>The process that has a store, as the end of a sentence; empty if it is unknown.</summary>
+    /// <summary>Returns the end of a message that names the process which holds the store, or an empty string if that is unknown.</summary>
     internal static string HolderOf(string storePath) => ReadHolder(storePath) is { } holder ? $": process {holder.Id} ({holder.Name})" : "";
 
-    /// <summary>Whether a node inside a running app has the store.</summary>
+    /// <summary>Returns whether a node inside a running app holds the store.</summary>
     internal static bool IsHeldByApp(string storePath) => ReadHolder(storePath) is { IsApp: true };
 
-    // Null if that process has ended: the file can be left from an earlier holder, and a user may end the process that a message names.
+    // Returns null if the recorded process has ended. The file may be stale, and a user might kill the process that a message names.
     private static (int Id, string Name, bool IsApp)? ReadHolder(string storePath)
     {
         try
@@ -111,10 +111,10 @@ internal static class StoreLock
         }
     }
 
-    /// <summary>What the name of the locked file has beyond the store's.</summary>
+    /// <summary>The suffix of the lock file's name.</summary>
     internal const string Suffix = ".lock";
 
-    /// <summary>What the name of the file with its holder's name has beyond the store's.</summary>
+    /// <summary>The suffix of the file that names the process which holds the lock.</summary>
     internal const string HolderSuffix = ".holder";
 
     private const string AppLine = "\napp";

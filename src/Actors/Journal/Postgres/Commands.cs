@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Commands with parameters by position.</summary>
+/// <summary>Extension methods that run Npgsql commands with positional parameters.</summary>
 internal static class Commands
 {
     internal static NpgsqlCommand Command(this NpgsqlConnection connection, string sql, params object[] parameters)
@@ -25,7 +25,7 @@ internal static class Commands
         return command.ExecuteNonQuery();
     }
 
-    /// <summary>The first column of the first row; null where there is no row, or no value.</summary>
+    /// <summary>Returns the first column of the first row, or null if there is no row or the value is NULL.</summary>
     internal static object? Scalar(this NpgsqlConnection connection, string sql, params object[] parameters)
     {
         using var command = connection.Command(sql, parameters);

@@ -6,16 +6,16 @@ namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>Parser of PostgreSQL addresses: libpq's URIs and <c>host=db dbname=shop</c>, and Npgsql's <c>Host=db;Database=shop</c>.</summary>
 /// <remarks>
-/// No message repeats a password or a part of one, also where an address is written wrong. <see cref="Uri"/> is not used: it refuses several hosts,
-/// and rewrites the characters of a password. See PostgreSQL's manual, "Connection Strings".
+/// No error message contains any part of a password, even if the address is malformed.
+/// <see cref="Uri"/> is not used, because it rejects several hosts and rewrites the characters of a password. See PostgreSQL's manual, "Connection Strings".
 /// </remarks>
 internal static partial class ConnectionText
 {
-    /// <summary>The settings that an address names.</summary>
-    /// <param name="address">The address.</param>
-    /// <param name="isShown">Whether a refusal may repeat an option that is unknown. The address of a store is shown nowhere.</param>
-    /// <param name="environment">The defaults of what the address leaves out; null for those of this process.</param>
-    /// <exception cref="ArgumentException">It is written wrong, or has an option that is unknown.</exception>
+    /// <summary>Parses an address into Npgsql's connection settings.</summary>
+    /// <param name="address">The address, in any of the three forms.</param>
+    /// <param name="isShown">Whether an error message may quote an unknown option. It is false for a store, whose address is never shown.</param>
+    /// <param name="environment">The defaults for omitted options, or null for the environment of this process.</param>
+    /// <exception cref="ArgumentException">The address is malformed or has an unknown option.</exception>
     public static NpgsqlConnectionStringBuilder Read(string address, bool isShown = false, LibpqEnvironment? environment = null)
     {
         address = address.Trim();
@@ -27,15 +27,15 @@ internal static partial class ConnectionText
         };
         environment ??= new(Environment.GetEnvironmentVariable);
         var settings = LibpqOptions.Read(options, isShown, environment, isLibpq: IsUri(address) || IsKeywords(address));
-        // Messages name the host. One with these signs is some other part of the address.
+        // Messages show the host. A host with '@' or '=' is really another part of the address, possibly the password, so it is refused.
         return settings.Host is [_, .. var rest] && rest.AsSpan().ContainsAny('@', '=') ? throw new ArgumentException(Form) : settings;
     }
 
-    /// <summary>Whether an address begins as a URI of PostgreSQL.</summary>
+    /// <summary>Returns whether an address begins with a PostgreSQL URI scheme.</summary>
     public static bool IsUri(string address) =>
         address.StartsWith("postgresql://", StringComparison.OrdinalIgnoreCase) || address.StartsWith("postgres://", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A URI that <see cref="Read"/> takes, without its passwords.</summary>
+    /// <summary>Removes all passwords from a URI that <see cref="Read"/> accepts.</summary>
     public static string WithoutPasswords(string uri)
     {
         var (scheme, user, place, query) = PartsOf(uri);
@@ -49,7 +49,7 @@ internal static partial class ConnectionText
     {
         int begin = uri.IndexOf("//", StringComparison.Ordinal) + 2;
         string rest = uri[begin..];
-        // A password can have '@' and '?', and the value of an option can have '@'.
+        // A password can contain '@' and '?', and the value of an option can contain '@'.
         string server = rest[..ServerEnd().Match(rest).Index];
         int at = server.LastIndexOf('@');
         string[] parts = rest[(at + 1)..].Split('?', 2);
@@ -98,7 +98,7 @@ internal static partial class ConnectionText
         }
     }
 
-    /// <summary>The refusal of something that is no address.</summary>
+    /// <summary>The error message for a malformed address.</summary>
     public const string Form = "an address of PostgreSQL is postgresql://USER@HOST:PORT/DATABASE";
 
     private const RegexOptions Plain = RegexOptions.ExplicitCapture;

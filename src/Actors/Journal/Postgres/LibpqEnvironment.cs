@@ -1,19 +1,19 @@
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Defaults that libpq takes from the environment and the home folder, and Npgsql does not.</summary>
-/// <remarks>Npgsql itself reads user, password, PGOPTIONS and the client's certificate. See PostgreSQL's manual, "Environment Variables".</remarks>
-/// <param name="variable">Reads a variable.</param>
+/// <summary>The defaults that libpq takes from environment variables and the home folder, and that Npgsql ignores.</summary>
+/// <remarks>Npgsql itself reads the user, password, PGOPTIONS and the client's certificate. See PostgreSQL's manual, "Environment Variables".</remarks>
+/// <param name="variable">Returns the value of an environment variable, or null.</param>
 internal sealed class LibpqEnvironment(Func<string, string?> variable)
 {
-    /// <summary>The variables that are set, each with the option that it stands for.</summary>
-    /// <param name="withPlace">Whether host, port and database count, too.</param>
+    /// <summary>Returns the variables that are set, each with the name of its libpq option.</summary>
+    /// <param name="withPlace">Whether to include the variables for host, port, database and service.</param>
     public IEnumerable<(string Variable, string Name, string Value)> Options(bool withPlace) =>
         (withPlace ? Place.Concat(Others) : Others).Select(each => (each.Variable, each.Name, Value: Of(each.Variable))).Where(each => each.Value != "");
 
-    /// <summary>The value of a variable; empty if it is not set.</summary>
+    /// <summary>Returns the value of a variable, or an empty string if it is not set.</summary>
     public string Of(string name) => variable(name) ?? "";
 
-    /// <summary>Whether libpq's folder, <c>~/.postgresql</c>, has a file.</summary>
+    /// <summary>Returns whether the file exists in libpq's folder, <c>~/.postgresql</c>.</summary>
     public bool Has(string file)
     {
         var (home, folder) = OperatingSystem.IsWindows() ? (Of("APPDATA"), "postgresql") : (Of("HOME"), ".postgresql");
@@ -23,7 +23,7 @@ internal sealed class LibpqEnvironment(Func<string, string?> variable)
     private static readonly (string Variable, string Name)[] Place =
         [("PGHOST", "host"), ("PGHOSTADDR", "hostaddr"), ("PGPORT", "port"), ("PGDATABASE", "dbname"), ("PGSERVICE", "service")];
 
-    // PGSSLMODE comes after PGREQUIRESSL, and so wins.
+    // PGSSLMODE is listed after PGREQUIRESSL, so that it overrides it.
     private static readonly (string Variable, string Name)[] Others =
     [
         ("PGREQUIRESSL", "requiressl"), ("PGSSLMODE", "sslmode"), ("PGSSLROOTCERT", "sslrootcert"), ("PGCHANNELBINDING", "channel_binding"),

@@ -4,15 +4,15 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Connection options by libpq's names, as psql and hosting providers write them, or by Npgsql's.</summary>
+/// <summary>Translates connection options into Npgsql's settings. It accepts Npgsql's names, and libpq's as psql and hosting providers use them.</summary>
 /// <remarks>See PostgreSQL's manual, "Parameter Key Words".</remarks>
 internal static partial class LibpqOptions
 {
-    /// <summary>Npgsql's settings for some options. The last value of an option counts.</summary>
-    /// <param name="options">The options.</param>
-    /// <param name="isShown">Whether a refusal may repeat one.</param>
-    /// <param name="environment">The defaults of options that are not given.</param>
-    /// <param name="isLibpq">Whether the address is one for psql. Npgsql's form has its own defaults for host, port and database.</param>
+    /// <summary>Builds Npgsql's settings from options. If an option occurs twice, the last value wins.</summary>
+    /// <param name="options">The options of the address.</param>
+    /// <param name="isShown">Whether an error message may quote an unknown option.</param>
+    /// <param name="environment">The defaults for omitted options.</param>
+    /// <param name="isLibpq">Whether the address has one of libpq's forms. Npgsql's form has its own defaults for host, port and database.</param>
     /// <exception cref="ArgumentException">An option or its value is unknown, or asks for a check that Npgsql cannot make.</exception>
     public static NpgsqlConnectionStringBuilder Read(
         IReadOnlyList<(string Name, string Value)> options, bool isShown, LibpqEnvironment environment, bool isLibpq)
@@ -41,10 +41,10 @@ internal static partial class LibpqOptions
         return settings;
     }
 
-    /// <summary>Whether libpq has an option of this name.</summary>
+    /// <summary>Returns whether libpq has an option of this name.</summary>
     public static bool IsName(string name) => Renamed.ContainsKey(name) || Others.Contains(name) || Unsupported.Contains(name);
 
-    /// <summary>Whether an option can hold a password, also if its name is misspelled.</summary>
+    /// <summary>Returns whether an option may hold a password, even if its name is misspelled.</summary>
     public static bool IsSecret(string name) => Secret().IsMatch(name);
 
     private static void Set(NpgsqlConnectionStringBuilder settings, string name, string value)
@@ -61,13 +61,13 @@ internal static partial class LibpqOptions
             case "fallback_application_name": settings.ApplicationName ??= value; break;
             case "port" when value.Contains(',', StringComparison.Ordinal): Array.ForEach(value.Split(','), port => settings.Port = Number(port)); break;
             case "hostaddr": break;
-            // These tune libpq itself. Npgsql always talks UTF-8.
+            // These options only tune libpq itself, so they are ignored. Npgsql always uses UTF-8.
             case "client_encoding" or "keepalives_count" or "tcp_user_timeout" or "sslcompression" or "sslsni": break;
             case var plain: settings[Renamed.GetValueOrDefault(plain, name)] = value; break;
         }
     }
 
-    // The meaning of these depends on other options.
+    // Applies the options whose meaning depends on other options.
     private static void Combine(NpgsqlConnectionStringBuilder settings, Dictionary<string, string> given)
     {
         if (given.TryGetValue("hostaddr", out string? number))
@@ -78,7 +78,8 @@ internal static partial class LibpqOptions
             if (hosts.Length != ports.Length) throw new ArgumentException("name one port for all hosts, or one for each");
             settings.Host = string.Join(',', hosts.Zip(ports, (host, port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}"));
         }
-        if (settings.Host?.Contains(',', StringComparison.Ordinal) != true) settings.TargetSessionAttributes = null;   // Npgsql refuses it for one host
+        // Npgsql rejects target session attributes if there is only one host.
+        if (settings.Host?.Contains(',', StringComparison.Ordinal) != true) settings.TargetSessionAttributes = null;
         if (given.GetValueOrDefault("keepalives") == "0") (settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (0, 0);
         else if (given.ContainsKey("keepalives_interval") && settings.TcpKeepAliveTime == 0) settings.TcpKeepAliveTime = KeepAliveIdleSeconds;
     }
@@ -87,17 +88,18 @@ internal static partial class LibpqOptions
     {
         if (settings.RootCertificate == "system")
         {
-            // Npgsql would trust the file that the variable names, and takes "system" for a file, too.
+            // Npgsql would trust the file that the variable names, and it treats "system" as a file name.
             if (environment.Of("PGSSLROOTCERT") != "") throw new ArgumentException("unset PGSSLROOTCERT, and write sslrootcert=system into the address");
             (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
         }
         bool hasAuthority = settings.RootCertificate is { Length: > 0 } || environment.Has("root.crt");
-        if (hasAuthority && settings.SslMode == SslMode.Require) settings.SslMode = SslMode.VerifyCA;   // as libpq: an authority that is there is checked
+        // As in libpq, sslmode=require verifies the server's certificate if a root certificate exists.
+        if (hasAuthority && settings.SslMode == SslMode.Require) settings.SslMode = SslMode.VerifyCA;
         if (hasAuthority && settings.SslMode >= SslMode.VerifyCA && environment.Has("root.crl"))
             throw new ArgumentException("libpq's revocation list ~/.postgresql/root.crl is not supported: run this program as a user without one");
     }
 
-    // A '&', ';' or '?' in a password makes its rest look like an option.
+    // Describes a bad option without revealing a password. A '&', ';' or '?' in a password makes the rest of it look like an option.
     private static string WhyNot(string name, string value, bool isHidden)
     {
         if (name.Replace(" ", "", StringComparison.Ordinal).Equals("sslmode", StringComparison.OrdinalIgnoreCase))
@@ -130,14 +132,16 @@ internal static partial class LibpqOptions
         "options", "passfile", "password", "port", "require_auth", "requiressl", "sslcompression", "sslmode", "sslsni", "tcp_user_timeout",
     ];
 
-    // Leaving one of these out would connect elsewhere, or with fewer checks than were asked for.
+    // These options are refused, because ignoring one would connect to another server, or with fewer checks than requested.
     private static readonly string[] Unsupported =
         ["replication", "requirepeer", "service", "ssl_max_protocol_version", "ssl_min_protocol_version", "sslcertmode", "sslcrl", "sslcrldir"];
 
-    private static readonly string[] AuthMethods = ["Password", "MD5", "GSS", "SSPI", "ScramSHA256", "None"];   // Npgsql minds their case
+    // Npgsql requires exactly this capitalization.
+    private static readonly string[] AuthMethods = ["Password", "MD5", "GSS", "SSPI", "ScramSHA256", "None"];
 
-    private const int TimeoutSecondsMax = 1024;   // Npgsql's
-    private const int KeepAliveIdleSeconds = 7200;   // the default of Linux and Windows; Npgsql takes no interval without it
+    private const int TimeoutSecondsMax = 1024;   // This is the longest timeout that Npgsql accepts.
+    // Npgsql accepts no keep-alive interval without an idle time. This value is the default of Linux and Windows.
+    private const int KeepAliveIdleSeconds = 7200;
 
     [GeneratedRegex("pas(?!sfile)|pw|psw|secret|token", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Secret();

@@ -2,21 +2,21 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Outage of a database: reported at once, however long callers go on waiting for it.</summary>
-/// <param name="store">The store's name for people.</param>
+/// <summary>Tracks the outage of a database, and reports it at once while callers continue to retry.</summary>
+/// <param name="store">The store's name in messages.</param>
 internal sealed class Outage(string store)
 {
     private readonly Lock _changing = new();
     private volatile string? _why;
     private volatile bool _isEnding;
 
-    /// <summary>Why nothing can be stored for the moment; null if the database answers.</summary>
+    /// <summary>The message that describes the current outage, or null if the database is reachable.</summary>
     internal string? Why => _why;
 
-    /// <summary>Whether the node is ending: then a call fails as soon as the database is known to be away.</summary>
+    /// <summary>Whether the node is stopping. A call then fails as soon as the database is known to be unreachable.</summary>
     internal bool IsEnding => _isEnding;
 
-    /// <summary>Told when it begins and when it is over, in whole sentences.</summary>
+    /// <summary>Receives the store's log messages, such as the beginning and the end of an outage.</summary>
     internal Action<string>? Tell { get; set; }
 
     internal void Begin(Exception failure)
@@ -30,17 +30,17 @@ internal sealed class Outage(string store)
         }
     }
 
-    /// <summary>The database has answered.</summary>
+    /// <summary>Ends the current outage, if there is one, because the database has responded.</summary>
     internal void End()
     {
         if (_why is null) return;
         lock (_changing) if (HasEnded()) Tell?.Invoke($"The journal in {store} answers again");
     }
 
-    /// <summary>The node is ending. A database that answers is used as before.</summary>
+    /// <summary>Stops callers from waiting for an unreachable database, because the node is stopping. A reachable database is still used.</summary>
     internal void EndWaits() => _isEnding = true;
 
-    /// <summary>Nobody waits for the database any more, whether it answers or not.</summary>
+    /// <summary>Clears the outage and its metric without a log message, because the store is being closed.</summary>
     internal void Leave()
     {
         lock (_changing) HasEnded();

@@ -4,13 +4,17 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>The rows of one commit, and the one message that stores them.</summary>
+/// <summary>Collects the rows of one commit, and sends them to the server in one batch.</summary>
 /// <remarks>
-/// Fence, rows, counts and COMMIT go to the server as one pipeline: one round trip, during which the rows of the objects are
-/// locked. Since the fence compares the arrival numbers, too, sending a commit again that has been stored already is refused, and
-/// harms nothing.
-/// Why epochs (decision 050): a paused process does not see a lease end, an advisory lock ends with the connection while the process goes on, and
-/// serializable transactions would order two writers and refuse neither. COPY would take four round trips under the locks.
+/// <para>
+/// The epoch check (the fence), the rows, the counts and COMMIT are one pipeline.
+/// So the objects' rows are locked for only one round trip, where COPY would need four.
+/// The fence also compares the arrival numbers, so it refuses a repetition of a commit that is already stored.
+/// </para>
+/// <para>
+/// Epochs are used because the alternatives fail. A paused process does not notice that its lease has ended.
+/// An advisory lock ends with the connection while the process continues. Serializable transactions would order two writers and refuse neither.
+/// </para>
 /// </remarks>
 internal sealed class PostgresCommit
 {
@@ -18,16 +22,16 @@ internal sealed class PostgresCommit
     private readonly List<long> _places = [], _checksums = [], _payloadChecksums = [];
     private readonly List<byte[]> _hashes = [], _payloadHashes = [], _prevs = [], _tags = [], _bodies = [];
 
-    /// <summary>The objects as they are once this is stored.</summary>
+    /// <summary>The state of the changed objects after this commit.</summary>
     internal IReadOnlyCollection<HeldObject> After => _after.Values;
 
-    /// <summary>Whether everything was there already.</summary>
+    /// <summary>Whether the commit has no rows, because all its entries are already stored.</summary>
     internal bool IsEmpty => _places.Count == 0;
 
-    /// <summary>What the commit's preparation has to know the arrival numbers of, and that neither the batches nor the held objects tell.</summary>
-    /// <param name="batches">What is to be stored.</param>
-    /// <param name="held">Its objects.</param>
-    /// <param name="entriesToo">Whether some entry may be there already.</param>
+    /// <summary>Returns the entries whose arrival numbers must be queried before the commit can be built.</summary>
+    /// <param name="batches">The batches to store.</param>
+    /// <param name="held">The acquired objects of those batches.</param>
+    /// <param name="entriesToo">Whether to include the batches' own entries, because some may already be stored. Otherwise only predecessors count.</param>
     internal static HashSet<(long Object, ContentHash Entry)> Unknown(
         IReadOnlyList<ObjectBatch> batches,
         IReadOnlyDictionary<ContentHash, HeldObject> held,
@@ -50,7 +54,7 @@ internal sealed class PostgresCommit
         return unknown;
     }
 
-    /// <summary>Adds the entries of a batch that are not there.</summary>
+    /// <summary>Adds the entries of a batch that are not stored yet.</summary>
     /// <exception cref="JournalException">A predecessor is missing.</exception>
     internal void Add(ObjectBatch batch, HeldObject held, IReadOnlyDictionary<(long Object, ContentHash Entry), long> found)
     {
@@ -69,7 +73,7 @@ internal sealed class PostgresCommit
         }
         if (o.Next == held.Next) return;
         _before.TryAdd(batch.ObjectId, held);
-        // All numbers stay for a further batch of this commit; Settled lets go of those that the next commit will hardly need.
+        // Retain all arrival numbers, because another batch of this commit may need them. They are trimmed to the heads after the commit.
         _after[batch.ObjectId] = o with { Frontier = tips is null ? null : FrontierCode.Bounded(tips), Numbers = numbers };
     }
 
@@ -105,8 +109,8 @@ internal sealed class PostgresCommit
     private static byte[] Whole(ReadOnlyMemory<byte> bytes) =>
         MemoryMarshal.TryGetArray(bytes, out var part) && part.Array is { } array && part.Count == array.Length ? array : bytes.ToArray();
 
-    /// <summary>Stores it, and returns when it is durable.</summary>
-    /// <remarks>Refused with <see cref="PostgresFaults.FencedState"/> if an object has changed since the commit was prepared.</remarks>
+    /// <summary>Sends the commit, and returns when it is durable.</summary>
+    /// <remarks>The server refuses it with <see cref="PostgresFaults.FencedState"/> if an object has changed since the commit was prepared.</remarks>
     internal int Send(NpgsqlConnection connection)
     {
         var before = _before.Values.OrderBy(o => o.Id).ToArray();
@@ -132,14 +136,14 @@ internal sealed class PostgresCommit
         return batch.ExecuteNonQuery();
     }
 
-    /// <summary>Whether every row of it is stored: a commit whose answer was lost has taken effect.</summary>
+    /// <summary>Returns whether all rows of this commit are stored, as they are if an earlier attempt succeeded but its response was lost.</summary>
     internal bool IsStored(NpgsqlConnection connection)
     {
         const string Sql = "SELECT count(*) FROM unnest($1, $2) AS w (place, hash) JOIN entry e ON e.place = w.place AND e.hash = w.hash";
         return (long)connection.Scalar(Sql, _places.ToArray(), _hashes.ToArray())! == _places.Count;
     }
 
-    /// <summary>An object of this commit that somebody else has acquired or removed, or the first one if it cannot be told.</summary>
+    /// <summary>Returns an object of this commit that another writer has acquired or dropped, or the first object if no such one is found.</summary>
     internal ContentHash FencedOne(NpgsqlConnection connection)
     {
         const string Sql =
@@ -150,7 +154,7 @@ internal sealed class PostgresCommit
         return (_before.Values.FirstOrDefault(o => id is long number && o.Id == number) ?? _before.Values.First()).Hash;
     }
 
-    /// <summary>An object as it is to be remembered after the commit.</summary>
+    /// <summary>Returns the object with only the arrival numbers of its heads, which the next commit is likely to need.</summary>
     internal static HeldObject Settled(HeldObject after) =>
         after with { Numbers = after.Frontier?.Where(after.Numbers.ContainsKey).ToDictionary(tip => tip, tip => after.Numbers[tip]) ?? [] };
 

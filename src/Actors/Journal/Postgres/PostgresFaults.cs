@@ -6,35 +6,38 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Turns the server's codes and the network's failures into faults that say what to do.</summary>
+/// <summary>Turns PostgreSQL's error codes and network errors into exceptions whose messages tell the user what to do.</summary>
 internal static partial class PostgresFaults
 {
-    /// <summary>The server refused a batch of an old epoch, see <see cref="PostgresSchema"/>.</summary>
+    /// <summary>The SQLSTATE with which the server refuses a commit from an outdated writer. See <see cref="PostgresSchema"/>.</summary>
     internal const string FencedState = "HHS01";
 
-    /// <summary>Whether the same can succeed later: the server is away, starting, stopping or a standby, or a lock was not to be had.</summary>
+    /// <summary>Returns whether a retry may succeed: the server is unreachable, starting, stopping or a standby, or a lock was unavailable.</summary>
     internal static bool MayPass(Exception failure) => failure switch
     {
         PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction or PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled
             or PostgresErrorCodes.TooManyConnections } => true,
-        PostgresException { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.OutOfMemory } => false,   // Npgsql would try these again, too
+        // Npgsql counts these two as transient, but they are not retried.
+        PostgresException { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.OutOfMemory } => false,
         PostgresException said when IsAwayBehindPooler(said) => true,
         NpgsqlException { IsTransient: true } => true,
         NpgsqlException { InnerException: IOException or SocketException or TimeoutException } => true,
-        // Of several servers in Host=a,b none takes writes: each has failed, or each is known to be away or a standby.
+        // With several servers (Host=a,b), these two cases mean that none accepts writes: each has failed, or is known to be down or a standby.
         NpgsqlException { InnerException: AggregateException each } => each.InnerExceptions.Any(MayPass),
         NpgsqlException { InnerException: null } when failure.Message.StartsWith("No suitable host", StringComparison.Ordinal) => true,
-        // Thrown where the connection broke between two commands.
+        // Npgsql throws these if the connection broke between two commands.
         InvalidOperationException or ObjectDisposedException => false,
         _ => failure is IOException or SocketException or TimeoutException,
     };
 
-    /// <summary>Whether PgBouncer says that it has no server for us at the moment.</summary>
-    /// <remarks>It has one code for all its errors, so only the words tell a refused login from an outage. PostgreSQL's own errors name a routine.</remarks>
+    /// <summary>Returns whether PgBouncer reports that it currently has no server to connect to.</summary>
+    /// <remarks>
+    /// PgBouncer has one code for all errors, so only the text distinguishes a refused login from an outage. PostgreSQL's own errors name a routine.
+    /// </remarks>
     internal static bool IsAwayBehindPooler(PostgresException said) =>
         said is { SqlState: PostgresErrorCodes.ProtocolViolation, Routine: null } && !RefusedLogin().IsMatch(said.MessageText);
 
-    /// <summary>Whether the server is well, and has something else to do first.</summary>
+    /// <summary>Returns whether the error is a lock timeout or a cancelled query. The server is then busy, which is not an outage.</summary>
     internal static bool IsTaken(Exception failure) =>
         failure is PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled };
 
@@ -45,7 +48,7 @@ internal static partial class PostgresFaults
             PostgresErrorCodes.DiskFull => JournalFault.Full,
             PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification
                 or PostgresErrorCodes.InvalidCatalogName or PostgresErrorCodes.ReadOnlySqlTransaction => JournalFault.Unwritable,
-            // A missing table, a broken constraint: the schema was checked at opening, so somebody has changed it since.
+            // The schema was checked at opening, so a missing table or a violated constraint means that it has been changed since.
             PostgresErrorCodes.DataCorrupted or PostgresErrorCodes.IndexCorrupted or PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn
                 or PostgresErrorCodes.UndefinedFunction or PostgresErrorCodes.UniqueViolation => JournalFault.Corrupt,
             _ => JournalFault.InputOutput,

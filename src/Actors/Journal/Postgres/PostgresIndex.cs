@@ -3,14 +3,14 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>The index records of one object, out of one snapshot and with one round trip; with payloads if asked.</summary>
+/// <summary>Reads the index records of one object, and optionally their payloads, from one database snapshot in one round trip.</summary>
 internal sealed class PostgresIndex : IDisposable
 {
     private readonly NpgsqlBatch _batch;
     private readonly NpgsqlDataReader _reader;
     private readonly bool _withPayloads;
 
-    /// <summary>Asks for the records. Inside a transaction of the caller's, that is the snapshot.</summary>
+    /// <summary>Sends the query. It runs in the caller's transaction if there is one, and otherwise in its own.</summary>
     internal PostgresIndex(NpgsqlConnection connection, ContentHash objectId, bool withPayloads, bool inTransaction = false)
     {
         _withPayloads = withPayloads;
@@ -34,16 +34,16 @@ internal sealed class PostgresIndex : IDisposable
         _reader.NextResult();
     }
 
-    /// <summary>Whether there is such an object.</summary>
+    /// <summary>Whether the object exists in the store.</summary>
     internal bool IsHere { get; }
 
-    /// <summary>Its number in the tables.</summary>
+    /// <summary>The object's number in the tables.</summary>
     internal long ObjectNumber { get; }
 
-    /// <summary>What is kept beside its records.</summary>
+    /// <summary>The counts and heads from the object's row.</summary>
     internal IndexCounts Counts { get; }
 
-    /// <summary>The records in the order of their places; once.</summary>
+    /// <summary>Returns the records in arrival order. They can be enumerated only once, and the same row instance is reused.</summary>
     internal IEnumerable<Row> Rows()
     {
         var row = new Row();
@@ -60,7 +60,7 @@ internal sealed class PostgresIndex : IDisposable
         _batch.Dispose();
     }
 
-    /// <summary>One record, and its payload where that was asked for and is there.</summary>
+    /// <summary>One index record. It includes the payload if payloads were requested and this one exists.</summary>
     internal sealed class Row : IIndexRow
     {
         private byte[] _hash = [], _payloadHash = [], _prev = [], _tags = [];

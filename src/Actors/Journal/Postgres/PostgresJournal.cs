@@ -6,13 +6,18 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>A store in a PostgreSQL database, which the nodes of a deployment share; each object has one writer at a time.</summary>
+/// <summary>A store in a PostgreSQL database that the nodes of a deployment share. Each object has one writer at a time.</summary>
 /// <remarks>
-/// The database is the judge of who writes: a commit names the epoch of each of its objects, and is refused as a whole where one is
-/// not the object's latest (<see cref="PostgresSchema"/>). While the server is away calls wait, up to
-/// <see cref="PostgresSettings.GiveUpAfter"/>. A commit whose answer was lost is sent again; if it had taken effect, the database
-/// refuses it, and it is found there. Settings are of the database: all its nodes have the same.
-/// Errors: beside those of <see cref="IJournal"/>, after <see cref="JournalFault.InputOutput"/> it is not known whether the last commit is stored.
+/// <para>
+/// The database decides which node may write. Acquiring an object gives it a new epoch, and a commit names the epoch of each of its objects.
+/// If any of them is outdated, the whole commit is refused, or fenced (see <see cref="PostgresSchema"/>).
+/// </para>
+/// <para>
+/// While the server is unreachable, calls retry for up to <see cref="PostgresSettings.GiveUpAfter"/>. A commit whose response was lost is sent again.
+/// If it had succeeded, the database refuses the repetition, and the journal finds the stored rows.
+/// After <see cref="JournalFault.InputOutput"/>, it is unknown whether the last commit is stored. The other errors are those of <see cref="IJournal"/>.
+/// </para>
+/// <para>Reads return the current content of the database, including other nodes' writes. All nodes share the same settings table.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IKeepsPhrase
 {
@@ -31,12 +36,13 @@ namespace Hhs.Actors.Journal.Postgres;
 
     // Opening and closing
 
-    /// <summary>Opens the store, and makes its tables if they are not there.</summary>
-    /// <exception cref="JournalException">The store cannot be used; the fault says why.</exception>
-    /// <exception cref="ArgumentException">The settings make no sense.</exception>
+    /// <summary>Opens the store, and creates its tables if they do not exist.</summary>
+    /// <exception cref="JournalException">The store cannot be used. The fault gives the reason.</exception>
+    /// <exception cref="ArgumentException">The settings are invalid.</exception>
     public static PostgresJournal Open(PostgresSettings settings) => Open(settings, tell: null);
 
-    /// <exception cref="OperationCanceledException">It was cancelled while the server was away.</exception>
+    /// <summary>Opens the store with a log for outages and damage.</summary>
+    /// <exception cref="OperationCanceledException">The call was cancelled before the store was open.</exception>
     internal static PostgresJournal Open(PostgresSettings settings, Action<string>? tell, CancellationToken cancel = default)
     {
         var link = OpenLink(settings);
@@ -45,10 +51,11 @@ namespace Hhs.Actors.Journal.Postgres;
         try
         {
             int? migratedFrom = link.Write(connection => PostgresSchema.Migrate(connection, settings.Schema, link.Store));
-            // Rows of objects that somebody opened and nobody ever wrote. If one is still awake, its first write is fenced, and it acquires anew.
+            // Delete the rows of objects that were opened but never written.
+            // If such an object is still open, its first write is fenced, and it is acquired again.
             link.Write(connection => connection.Execute("DELETE FROM object WHERE next = 0 AND acquired < now() - interval '1 day'"));
             link.Opened();
-            givingUp.Dispose();   // from now on it is whole, or was given up
+            givingUp.Dispose();   // After this line, a cancellation can no longer close the connections.
             cancel.ThrowIfCancellationRequested();
             return new(link, migratedFrom);
         }
@@ -68,7 +75,7 @@ namespace Hhs.Actors.Journal.Postgres;
 
     void ILookedAfter.Look(bool write) => _link.Read(connection => write ? PostgresLink.Vouch(connection) : connection.Execute("SELECT 1"));
 
-    /// <summary>Lets go of the connections. Who waits for the server gives up.</summary>
+    /// <summary>Closes the connections. Calls that are waiting for the server fail.</summary>
     public void Dispose()
     {
         _link.Close();
@@ -102,7 +109,7 @@ namespace Hhs.Actors.Journal.Postgres;
             foreach (var batch in batches) held.TryAdd(batch.ObjectId, HeldFor(batch));
             try
             {
-                // Hardly anything is ever sent twice: whether entries are there is asked only once the database has said so.
+                // Entries are rarely appended twice. So duplicates are looked up only after the database has reported a unique violation.
                 if (!TryCommit(Prepare(batches, held, entriesToo: false))) Commit(Prepare(batches, held, entriesToo: true));
             }
             catch (PostgresException e)
@@ -111,7 +118,7 @@ namespace Hhs.Actors.Journal.Postgres;
             }
             catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
             {
-                // What was held may be outdated: to be acquired anew.
+                // The commit may have succeeded, so the cached state may be outdated. The objects must be acquired again.
                 foreach (var o in held.Values) _held.TryRemove(new(o.Hash, o));
                 throw;
             }
@@ -287,7 +294,7 @@ namespace Hhs.Actors.Journal.Postgres;
         ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO NOTHING", name, value)
         : connection.Execute("UPDATE setting SET value = $2 WHERE name = $1 AND value = $3", name, value, before)) == 1;
 
-    // The server's write-ahead log keeps the old values until it uses its files again.
+    // The server's write-ahead log still has the old values until the server reuses its files.
     void IKeepsPhrase.EraseOldValues()
     {
         if (Read(SettingTableRewrite.Run) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_link.Store}: {why}.");
@@ -321,13 +328,13 @@ namespace Hhs.Actors.Journal.Postgres;
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
         {
-            // Its writer stopped in the middle of a transaction: paused, or cut off without the server's noticing. If it wakes, it finds its connection gone.
+            // The object's writer is stuck in a transaction: it is paused, or disconnected without the server noticing. End its connection.
             connection.Execute(
                 "SELECT pg_terminate_backend(a.pid) FROM object o JOIN pg_stat_activity a ON a.application_name = o.holder "
                     + "WHERE o.hash = $1 AND o.holder <> $2",
                 hash,
                 _link.WriterName);
-            throw;   // tried again
+            throw;   // The caller retries after this error.
         }
 
         (HeldObject, bool)? Row(string sql, params object[] parameters)
@@ -407,14 +414,14 @@ namespace Hhs.Actors.Journal.Postgres;
         }
         catch (PostgresException e) when (e.SqlState == PostgresFaults.FencedState)
         {
-            // Perhaps an earlier sending has taken effect, of which the answer was lost.
+            // An earlier attempt may have succeeded, with its response lost.
             if (!_link.Write(commit.IsStored)) throw PostgresFaults.Fenced(_link.Write(commit.FencedOne), _link.Store);
-            _link.Write(PostgresLink.Vouch);   // it is here; whether standbys have it nobody has said
+            _link.Write(PostgresLink.Vouch);   // The commit is on this server, but the standbys have not confirmed it yet.
         }
         foreach (var o in commit.After) Keep(PostgresCommit.Settled(o));
     }
 
-    // Whoever has acquired the object here meanwhile knows better.
+    // Updates the cached state, unless this process has acquired the object again meanwhile and so has newer state.
     private void Keep(HeldObject o)
     {
         if (_held.TryGetValue(o.Hash, out var known) && known.Epoch == o.Epoch) _held.TryUpdate(o.Hash, o, known);
@@ -424,14 +431,15 @@ namespace Hhs.Actors.Journal.Postgres;
     {
         using var transaction = connection.BeginTransaction();
         byte[] hash = o.Hash.ToBytes();
-        // No row: an earlier try has taken effect.
+        // If the row is missing, an earlier attempt has succeeded.
         object? locked = connection.Scalar("SELECT epoch FROM object WHERE hash = $1 FOR UPDATE", hash);
         if (locked is long epoch && epoch != o.Epoch.Number) throw PostgresFaults.Fenced(o.Hash, _link.Store);
         foreach (string table in new[] { "entry", "payload" })
             connection.Execute($"DELETE FROM {table} WHERE place >= $1 AND place < $2", RecordCode.Place(o.Id, 0), RecordCode.Place(o.Id + 1, 0));
         connection.Execute("DELETE FROM quarantine WHERE object = $1", hash);
         connection.Execute("DELETE FROM object WHERE hash = $1", hash);
-        PostgresLink.Vouch(connection);   // where an earlier try has taken effect, there is nothing else to wait for
+        // If an earlier attempt succeeded, this transaction changes nothing and would otherwise not wait for the standbys.
+        PostgresLink.Vouch(connection);
         transaction.Commit();
         return 0;
     }
@@ -445,7 +453,7 @@ namespace Hhs.Actors.Journal.Postgres;
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
-            // An object whose name is no hash cannot be asked for; its records stay where they are.
+            // No caller can request an object whose id is not a valid hash. Its records stay in the tables.
             if (rows.GetFieldValue<byte[]>(1) is not { Length: ContentHash.SizeBytes } hash) continue;
             var id = ContentHash.FromDigest(hash);
             var counts = IndexCounts.Read(id, rows.GetInt64(2), rows.GetInt64(3), rows.GetFieldValue<byte[]>(4));
@@ -474,7 +482,7 @@ namespace Hhs.Actors.Journal.Postgres;
         return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
     }
 
-    // Looks again with the object's row locked, since more can have been appended on top of what a reader found damaged.
+    // Scans the object again with its row locked, because successors of the damaged records may have been appended since the read.
     private List<QuarantinedRecord> Repair(ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
     {
         lock (_writing)
@@ -498,7 +506,7 @@ namespace Hhs.Actors.Journal.Postgres;
         return _link.Rent();
     }
 
-    // In the middle of reading there is no trying again: the caller starts over.
+    // Translates database errors without retrying, because a read cannot be resumed in the middle. The caller must start over.
     private T Ask<T>(Func<T> work)
     {
         try

@@ -5,11 +5,10 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>The connections of one journal: one for writing, a pool for the rest. Tries again, with growing pauses, while the server is away.</summary>
+/// <summary>The connections of one journal: one for writing, and a pool for everything else. It retries with back-off during an outage.</summary>
 /// <remarks>
-/// What is given to <see cref="Write{T}"/> and <see cref="Read{T}"/> may run more than once, and an earlier run may have taken effect
-/// although its answer was lost: it has to bear that.
-/// Errors: <see cref="JournalException"/>, except for what the server says of the work itself (<see cref="PostgresException"/> in <see cref="Write{T}"/>).
+/// The work given to <see cref="Write{T}"/> and <see cref="Read{T}"/> must be safe to repeat, because an attempt can succeed and lose its response.
+/// Errors are <see cref="JournalException"/>. Only <see cref="Write{T}"/> lets a <see cref="PostgresException"/> about the work itself through.
 /// </remarks>
 internal sealed class PostgresLink : IDisposable
 {
@@ -31,9 +30,10 @@ internal sealed class PostgresLink : IDisposable
         var text = new NpgsqlConnectionStringBuilder(settings.BoundedConnectionString) { SearchPath = null, TargetSessionAttributes = null };
         text.MaxAutoPrepare = Math.Max(text.MaxAutoPrepare, StatementsPrepared);
         text.AutoPrepareMinUsages = 2;
-        text.HostRecheckSeconds = Math.Min(text.HostRecheckSeconds, 1);   // of several servers, one that was away or a standby is passed over for so long
+        // With several servers, Npgsql skips one that was unreachable or a standby for this many seconds.
+        text.HostRecheckSeconds = Math.Min(text.HostRecheckSeconds, 1);
         _turns = new(text.MaxPoolSize);
-        text.NoResetOnClose = true;   // no session is left in a state that another should not find
+        text.NoResetOnClose = true;   // No reset is needed, because no caller leaves state in a session.
         text.ApplicationName = "hhs-journal";
         _pool = Source(text);
         text.ApplicationName = WriterName;
@@ -41,20 +41,24 @@ internal sealed class PostgresLink : IDisposable
         _writers = Source(text);
     }
 
-    /// <summary>The store's name for people.</summary>
+    /// <summary>The store's name in messages. It contains no password.</summary>
     internal string Store { get; }
 
-    /// <summary>Whether the server is away.</summary>
+    /// <summary>Tracks whether the server is unreachable.</summary>
     internal Outage Outage { get; }
 
-    /// <summary>Waits from now on as long as the settings say: a server that has answered will be back, one that never has can be a wrong address.</summary>
+    /// <summary>
+    /// Switches to the full retry timeout. The timeout is shorter during opening, because a server that never responded may be a wrong address.
+    /// </summary>
     internal void Opened() => _patience = _settings.GiveUpAfter;
 
-    /// <summary>What the server calls the writing connection, so that who takes over can end it. Differs with each journal that is opened.</summary>
+    /// <summary>
+    /// The application name of the writing connection, unique to this journal. A node that takes over an object uses it to end that connection.
+    /// </summary>
     internal string WriterName { get; } =
         $"hhs-writer {Environment.ProcessId} {Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(8))}";
 
-    /// <summary>Works on the writing connection. The caller sees to it that one does at a time.</summary>
+    /// <summary>Runs the work on the writing connection, with retries. The caller ensures that only one call runs at a time.</summary>
     internal T Write<T>(Func<NpgsqlConnection, T> work) => Patiently(() =>
     {
         try
@@ -73,7 +77,7 @@ internal sealed class PostgresLink : IDisposable
         }
     });
 
-    /// <summary>Works on a connection of the pool.</summary>
+    /// <summary>Runs the work on a pooled connection, with retries.</summary>
     internal T Read<T>(Func<NpgsqlConnection, T> work)
     {
         try
@@ -90,10 +94,11 @@ internal sealed class PostgresLink : IDisposable
         }
     }
 
-    /// <summary>Commits what changes nothing. When that is with the standbys, so is all that was committed before, by whomever.</summary>
+    /// <summary>Writes an empty message to the write-ahead log, so that its commit waits until the synchronous standbys have all earlier commits.</summary>
     internal static int Vouch(NpgsqlConnection connection) => connection.Execute("SELECT pg_logical_emit_message(true, 'hhs', '')");
 
-    // A commit whose wait for the standbys was cancelled returns all the same, with a warning: it is on this server alone.
+    // Runs the work, and ensures that its commit is replicated.
+    // If a commit's wait for the standbys is cancelled, it succeeds with only a warning, although it is on this server alone.
     private T Replicated<T>(NpgsqlConnection connection, Func<NpgsqlConnection, T> work)
     {
         bool isHereAlone = false;
@@ -106,7 +111,8 @@ internal sealed class PostgresLink : IDisposable
             if (!isHereAlone) return done;
             isHereAlone = false;
             Vouch(connection);
-            return isHereAlone ? throw new TimeoutException("no standby has confirmed the commit") : done;   // tried again
+            // A timeout counts as transient, so the work is retried.
+            return isHereAlone ? throw new TimeoutException("no standby has confirmed the commit") : done;
         }
         finally
         {
@@ -114,10 +120,11 @@ internal sealed class PostgresLink : IDisposable
         }
     }
 
-    /// <summary>A connection of the pool for reading row by row; the caller disposes it.</summary>
+    /// <summary>Rents a pooled connection for reading row by row. The caller disposes it.</summary>
     internal Rented Rent() => Patiently(Take);
 
-    // Npgsql lets who finds its pool empty wait for a task, which ends on a thread of the very pool whose threads all wait: so nobody finds it empty.
+    // A semaphore keeps callers from finding Npgsql's pool empty.
+    // Npgsql would make them wait for a task that needs a thread pool thread, and all of those threads may be waiting too.
     private Rented Take()
     {
         if (!_turns.Wait(_patience)) throw new NpgsqlException("no connection became free", new TimeoutException());
@@ -132,7 +139,7 @@ internal sealed class PostgresLink : IDisposable
         }
     }
 
-    /// <summary>A connection of the pool, until it is disposed of.</summary>
+    /// <summary>A pooled connection. Dispose it to return it to the pool.</summary>
     internal readonly struct Rented(NpgsqlConnection connection, SemaphoreSlim turns) : IDisposable
     {
         internal NpgsqlConnection Connection => connection;
@@ -157,7 +164,7 @@ internal sealed class PostgresLink : IDisposable
             catch (Exception e) when (PostgresFaults.MayPass(e))
             {
                 bool isLate = Stopwatch.GetElapsedTime(started) + pause > _patience;
-                // The first failure can be that of a connection from before the server was started again.
+                // The first failure is not reported as an outage, because it may come from a stale connection after a server restart.
                 if ((isLate || pause > FirstPause) && !PostgresFaults.IsTaken(e)) Outage.Begin(e);
                 if (isLate || Outage is { IsEnding: true, Why: not null }) throw PostgresFaults.From(e, Store);
             }
@@ -176,7 +183,7 @@ internal sealed class PostgresLink : IDisposable
         var connection = _writers.OpenConnection();
         try
         {
-            // What our last connection left unfinished ends now, not when its server notices that nobody is there.
+            // End this journal's previous connection now, so that its unfinished transaction does not last until the server notices the disconnect.
             if (_connectedBefore)
             {
                 const string Sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()";
@@ -210,7 +217,7 @@ internal sealed class PostgresLink : IDisposable
         _writer = null;
     }
 
-    // Our types are all built in: without being told so, each source would begin by asking for all that the database has.
+    // Type loading is disabled because only built-in types are used. Otherwise each data source would first query all types of the database.
     private NpgsqlDataSource Source(NpgsqlConnectionStringBuilder text)
     {
         var source = new NpgsqlDataSourceBuilder(text.ConnectionString).ConfigureTypeLoading(types => types.EnableTypeLoading(false))
@@ -218,9 +225,10 @@ internal sealed class PostgresLink : IDisposable
         return source is NpgsqlMultiHostDataSource several ? several.WithTargetSession(TargetSessionAttributes.Primary) : source;
     }
 
-    // By a command, since PgBouncer refuses most parameters of a connection's start. Asynchronous commit would acknowledge what a crash can lose;
-    // stronger values than "on" stay as they were set. Every query of ours is by key: without statistics, as in a new store, the planner would scan
-    // whole tables that are growing under it. Warnings tell of commits that are on one server alone.
+    // Configures a new connection by a command, because PgBouncer refuses most startup parameters.
+    // Asynchronous commit is turned off, because it acknowledges writes that a crash can lose. Other values of synchronous_commit stay.
+    // Scans, hash joins and merge joins are disabled: all queries are by key, but without statistics the planner would scan the growing tables.
+    // Warnings are enabled, because they report commits that no standby has confirmed.
     private void Begin(NpgsqlConnection connection) => connection.Execute(
         """
         SELECT set_config('search_path', $1, false), set_config('lock_timeout', $2, false), set_config('client_min_messages', 'warning', false),
@@ -229,7 +237,7 @@ internal sealed class PostgresLink : IDisposable
                 CASE current_setting('synchronous_commit') WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, false)
         """, _settings.Schema, ((long)_settings.LockPatience.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Lets whoever waits for the server give up.</summary>
+    /// <summary>Makes all calls that are waiting for the server fail.</summary>
     internal void Close() => _closing.Set();
 
     public void Dispose()
@@ -242,7 +250,9 @@ internal sealed class PostgresLink : IDisposable
     }
 
     private const int StatementsPrepared = 64;
-    private static readonly TimeSpan AtOpening = TimeSpan.FromSeconds(50);   // hhs waits a minute for a node to start, and is to hear the reason
+    // The command line waits one minute for a node to start, and must get the reason for a failure before then.
+    private static readonly TimeSpan AtOpening = TimeSpan.FromSeconds(50);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);   // a server that is back is found within a second
+    // With this limit, a recovered server is detected within a second.
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
 }

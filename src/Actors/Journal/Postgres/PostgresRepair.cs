@@ -15,7 +15,7 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObjec
     {
         var quarantined = new List<QuarantinedRecord>();
         using var transaction = connection.BeginTransaction();
-        // Dropped meanwhile, and perhaps made anew: nothing of what was seen is left.
+        // If no row is found, the object was dropped meanwhile and perhaps created again, so the reported damage no longer exists.
         object? locked = connection.Scalar("SELECT epoch FROM object WHERE id = $1 AND hash = $2 FOR UPDATE", objectNumber, objectId.ToBytes());
         if (locked is not long epoch) return quarantined;
         IndexScan scan;
@@ -54,13 +54,14 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObjec
         connection.Execute("DELETE FROM payload WHERE place = $1", condemned.Place);
     }
 
-    // A writer elsewhere holds a log with records that are gone now: it is fenced. A writer here learns by its own reading.
+    // Updates the object's counts. A writer in another process has a log with the removed records, so a new epoch fences it.
+    // A writer in this process notices the damage through its own reads.
     private void Recount(NpgsqlConnection connection, ContentHash objectId, long number, Epoch epoch, IndexScan scan, IndexCounts counts, bool anyQuarantined)
     {
         bool isHeldHere = heldObjects.TryGetValue(objectId, out var held) && held.Epoch == epoch;
         if (!isHeldHere) epoch = new((long)connection.Scalar("SELECT nextval('epoch')")!);
         long from = RecordCode.Place(number, 0), to = RecordCode.Place(number + 1, 0);
-        // Never lower than it was: a number is not given twice, so nothing old can be taken for something new.
+        // The next arrival number never decreases, so that a new entry cannot be confused with a removed one.
         object? highest = connection.Scalar("SELECT max(place) FROM entry WHERE place >= $1 AND place < $2", from, to);
         long last = highest is long place ? RecordCode.Number(place) + 1 : 0;
         long next = Math.Max(Math.Max(counts.Next, last), isHeldHere ? held!.Next : 0);
@@ -69,7 +70,7 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObjec
         connection.Execute("UPDATE object SET epoch = $2, entries = $3, next = $4, frontier = $5, bytes = $6 WHERE id = $1",
             number, epoch.Number, scan.Intact, next, FrontierCode.Write(objectId, scan.Intact, scan.Frontier), bytes);
         if (!isHeldHere) return;
-        // If this is not committed, the next write of ours finds that something has changed, and is fenced.
+        // If this transaction does not commit and the next arrival number differs, the next write of this journal is fenced.
         heldObjects.TryUpdate(objectId, new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, held!.AnyQuarantined || anyQuarantined), held);
     }
 

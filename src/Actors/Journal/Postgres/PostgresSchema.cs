@@ -2,15 +2,15 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>The tables of a PostgreSQL journal, version by version, in a schema of their own.</summary>
+/// <summary>The tables of a PostgreSQL journal and their migrations, in a schema of their own.</summary>
 /// <remarks>
-/// Places are those of the SQLite journal: an object's number in the upper half, the arrival number in the lower. The row in
-/// <c>object</c> is the fence: who writes locks it and compares epoch and arrival number, who acquires locks it and changes the
-/// epoch, so the two are in order whatever the network does.
+/// As in the SQLite journal, a record's key (its place) has the object's number in the upper 32 bits and the arrival number in the lower.
+/// The row in <c>object</c> is the fence against outdated writers. A commit locks it and compares the epoch and the arrival number.
+/// Acquiring the object locks it and changes the epoch. So the two are ordered, regardless of network delays.
 /// </remarks>
 internal static class PostgresSchema
 {
-    /// <summary>What each version adds to the one before; the version is the number of steps taken.</summary>
+    /// <summary>The migration script of each version. The schema version is the number of scripts that have run.</summary>
     private static readonly string[] Steps =
     [
         $"""
@@ -41,12 +41,12 @@ internal static class PostgresSchema
     /// <summary>The version that this release writes.</summary>
     internal static int Version => Steps.Length;
 
-    /// <summary>Refuses what is not ours before anything is written to it, then takes the missing steps. The connection's search path is the schema.</summary>
-    /// <returns>The version found, if it was not the present one.</returns>
+    /// <summary>Refuses a foreign or newer schema, and otherwise runs the missing migrations. The connection's search path must be the schema.</summary>
+    /// <returns>The version that was found (0 for a new store), or null if it was already current.</returns>
     internal static int? Migrate(NpgsqlConnection connection, string schema, string store)
     {
         using var transaction = connection.BeginTransaction();
-        // Nodes that start at the same time wait for one another here.
+        // This lock serializes nodes that start at the same time.
         connection.Execute($"SELECT pg_advisory_xact_lock(hashtextextended('hhs-journal {schema}', 0))");
         if (Number(connection, $"SELECT count(*) FROM pg_namespace WHERE nspname = '{schema}'") == 0) connection.Execute($"CREATE SCHEMA {schema}");
         bool ours = Number(connection, $"SELECT count(*) FROM pg_tables WHERE schemaname = '{schema}' AND tablename = 'hhs_journal'") > 0;

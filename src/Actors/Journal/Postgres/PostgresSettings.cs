@@ -2,27 +2,27 @@ using System.Text.RegularExpressions;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Address of a PostgreSQL journal, and how long it waits for its server. HOCON: <c>hhs.journal.postgresql</c>, where each key is explained.</summary>
+/// <summary>The address and timeouts of a PostgreSQL store. The HOCON section <c>hhs.journal.postgresql</c> explains each key.</summary>
 public sealed partial record PostgresSettings
 {
-    /// <summary>Npgsql's connection string, or an address as libpq takes it. A secret: it may hold a password, and is printed nowhere.</summary>
+    /// <summary>An Npgsql connection string, or a libpq address. It is never printed, because it may contain a password.</summary>
     public string ConnectionString { get; init; } = "";
 
-    /// <summary>The schema whose tables are the journal's alone.</summary>
+    /// <summary>The schema for the store's tables. It must contain no other tables.</summary>
     public string Schema { get; init; } = "hhs";
 
-    /// <summary>How long a server that is away is tried again; then the call fails as <see cref="JournalFault.InputOutput"/>.</summary>
+    /// <summary>How long a call retries an unreachable server before it fails with <see cref="JournalFault.InputOutput"/>.</summary>
     public TimeSpan GiveUpAfter { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>How long a transaction of another writer may hold up who acquires its object; then its connection is ended.</summary>
+    /// <summary>The lock timeout. If another writer's transaction blocks the acquiring of an object for longer, that writer's connection is ended.</summary>
     public TimeSpan LockPatience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The connection string to use: its pool is bounded, and of several servers it asks for the one that takes writes.</summary>
+    /// <summary>The connection string with a limited pool size. If it lists several servers, it selects the primary.</summary>
     internal string BoundedConnectionString
     {
         get
         {
-            if (Nonsense() is not null) return ConnectionString;   // refused where it is used
+            if (Nonsense() is not null) return ConnectionString;   // Invalid settings are refused later, when they are used.
             var text = ConnectionText.Read(ConnectionString);
             text.MaxPoolSize = Math.Min(text.MaxPoolSize, ConnectionsMax);
             text.MinPoolSize = Math.Min(text.MinPoolSize, text.MaxPoolSize);
@@ -31,11 +31,11 @@ public sealed partial record PostgresSettings
         }
     }
 
-    /// <summary>What is wrong with them whether or not they are used; null if nothing is.</summary>
+    /// <summary>Returns the error in the schema name, or null. This is checked even if another store is used.</summary>
     internal string? BadNames() =>
         SchemaName().IsMatch(Schema) ? null : $"schema: '{Schema}' is no name of small letters, digits and underscores (at most 63, no digit first)";
 
-    /// <summary>Why these settings cannot be used; null if they can.</summary>
+    /// <summary>Returns the reason why these settings cannot be used, or null if they are valid.</summary>
     internal string? Nonsense()
     {
         if (BadNames() is { } why) return why;
@@ -49,7 +49,7 @@ public sealed partial record PostgresSettings
         }
     }
 
-    /// <summary>Host, port, database and schema: what may be shown to people.</summary>
+    /// <summary>Returns the host, port, database and schema. The text contains no password.</summary>
     public override string ToString()
     {
         if (Nonsense() is not null) return "postgresql (not set)";
@@ -57,8 +57,8 @@ public sealed partial record PostgresSettings
         return $"postgresql://{parts.Host}:{parts.Port}/{parts.Database ?? parts.Username}, schema {Schema}";
     }
 
-    // A node that takes up hundreds of objects at once would take as many connections; a server lets in 100 by default, of all nodes, and who is
-    // one too many sleeps before it tries again. More would not be faster: reads are short, and the server has few processors.
+    // Without this limit, a node that opens hundreds of objects at once would open as many connections. A server allows 100 by default, for all nodes,
+    // and a refused caller must back off. More connections would not be faster, because reads are short and the server has few processors.
     private const int ConnectionsMax = 12;
 
     [GeneratedRegex("^[a-z_][a-z0-9_]{0,62}$")]

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Journal.Postgres;
 internal static class SettingTableRewrite
 {
     /// <summary>Rewrites the table. Returns null on success, or the reason why old rows may remain.</summary>
-    /// <remarks>The result is checked, because VACUUM FULL only warns if it lacks permission, and it copies old rows that an open transaction can see.</remarks>
+    /// <remarks>The result is checked, because VACUUM FULL only warns if it lacks permission, and copies old rows that an open transaction can see.</remarks>
     internal static string? Run(NpgsqlConnection connection)
     {
         const string FileOfTable = "SELECT pg_relation_filenode('setting')::text";
@@ -25,7 +25,7 @@ internal static class SettingTableRewrite
         }
         catch (PostgresException refused) when (refused.SqlState is PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.DiskFull)
         {
-            // Not tried again now: a dump can hold the table for hours, and the node is to start.
+            // Do not retry now, because a dump can lock the table for hours, and the node must start.
             return $"the table 'setting' cannot be rewritten: {refused.MessageText}";
         }
     }

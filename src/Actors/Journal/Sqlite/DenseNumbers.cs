@@ -4,14 +4,15 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Numbers the entries of a stored log without gaps, as the log in memory does.</summary>
-/// <remarks>The store has gaps where damaged records were. Entries that peers supplied again came behind them.</remarks>
+/// <summary>Renumbers the entries of a stored log without gaps, as the log in memory requires.</summary>
+/// <remarks>The stored numbers have gaps where damaged records were removed. Entries that peers sent again have later numbers.</remarks>
 internal sealed class DenseNumbers
 {
-    private readonly List<(int First, int Missing)> _gaps = [];   // from this number on, so many are missing before
+    // Each item has the first number after a gap, and the total count of missing numbers before it.
+    private readonly List<(int First, int Missing)> _gaps = [];
     private int _next;
 
-    /// <summary>The block with its predecessors as far back as they are without the gaps; null if they are no such list.</summary>
+    /// <summary>Returns the block with its predecessor distances reduced by the gaps, or null if its predecessor list is malformed.</summary>
     internal LogBlock? Renumber(int first, LogBlock block)
     {
         if (first > _next) _gaps.Add((first, (_gaps.Count == 0 ? 0 : _gaps[^1].Missing) + first - _next));

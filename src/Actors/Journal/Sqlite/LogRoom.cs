@@ -2,16 +2,16 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Room for the log of an object that is being read: a few large arrays, in which everything stays where it was first written.</summary>
+/// <summary>Memory for the log of an object that is being read. It uses a few large arrays, so that no data has to be copied to a larger one.</summary>
 internal sealed class LogRoom(int entries)
 {
     private Memory<byte> _free;
     private int _named, _linked;
 
-    /// <summary>The names so far, and room for those of all other entries.</summary>
+    /// <summary>The entry hashes, with one slot for each entry of the object. Slots that are not filled yet are uninitialized.</summary>
     internal ContentHash[] Names { get; } = GC.AllocateUninitializedArray<ContentHash>(entries);
 
-    /// <summary>Takes the names of the next entries; false if there are more than the object has.</summary>
+    /// <summary>Appends the hashes of the next entries. Returns false if that would exceed the object's entry count.</summary>
     internal bool TryName(ReadOnlySpan<byte> digests)
     {
         int count = digests.Length / ContentHash.SizeBytes;
@@ -22,12 +22,12 @@ internal sealed class LogRoom(int entries)
         return true;
     }
 
-    /// <summary>Room for the predecessors and tags of the next entries.</summary>
+    /// <summary>Allocates <paramref name="length"/> bytes for the predecessors and tags of the next <paramref name="count"/> entries.</summary>
     internal Memory<byte> ForLinks(int count, int length)
     {
         if (length > _free.Length)
         {
-            // Enough for all that will come, if it is like these.
+            // Allocate enough for all remaining entries, assuming that they are the size of these.
             long wanted = (long)length * Math.Max(count, entries - _linked) / Math.Max(1, count) * 65 / 64;
             _free = GC.AllocateUninitializedArray<byte>((int)Math.Max(length, Math.Min(wanted, PieceBytesMax)));
         }

@@ -3,28 +3,28 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Copies a store into one file while others read and write it, and puts such a copy in the place of a store.</summary>
+/// <summary>Backs up a SQLite store into one file while it is in use, and restores a store from such a file.</summary>
 internal static class SqliteBackup
 {
-    /// <summary>Counts of a copy.</summary>
+    /// <summary>The numbers of objects and entries in a backup.</summary>
     internal sealed record Report(long Objects, long Entries)
     {
-        /// <summary>Whether its recovery phrase is not on paper yet.</summary>
+        /// <summary>Whether the backup still holds a recovery phrase that the user has not written down.</summary>
         internal bool IsPhraseUnwritten { get; init; }
 
-        /// <summary>Whether it has all of that phrase, as copies of older releases do.</summary>
+        /// <summary>Whether the backup contains the complete recovery phrase, as backups of older releases do.</summary>
         internal bool HasWholePhrase { get; init; }
 
-        /// <summary>Whether an object in it may refer to attachments.</summary>
+        /// <summary>Whether an object in the backup may refer to attachments.</summary>
         internal bool HasReferences { get; init; }
     }
 
-    /// <summary>Writes a copy of the store as it is at one moment. The file is not there before it is complete.</summary>
-    /// <exception cref="JournalException">The store cannot be read, or the copy cannot be written; the message names the file.</exception>
-    /// <exception cref="OperationCanceledException">It was cancelled; nothing is left of it.</exception>
+    /// <summary>Writes a consistent copy of the store. The file appears only when it is complete.</summary>
+    /// <exception cref="JournalException">The store cannot be read, or the copy cannot be written. The message names the file.</exception>
+    /// <exception cref="OperationCanceledException">The backup was cancelled, and its temporary file was deleted.</exception>
     internal static Report Write(string storePath, string file, CancellationToken cancel) => Write(storePath, file, check: null, cancel);
 
-    /// <summary>The same with a check of the complete draft. If the check throws, nothing is left of the copy.</summary>
+    /// <summary>Writes a copy, and passes the path of the complete temporary file to the check. If the check throws, the copy is deleted.</summary>
     internal static Report Write(string storePath, string file, Action<string>? check, CancellationToken cancel)
     {
         LookAfterLog(storePath);
@@ -70,7 +70,7 @@ internal static class SqliteBackup
         }
     }
 
-    // SQLite cannot open what it cannot write beside, unless it is told that nobody changes it: a store on a medium that can only be read.
+    // On a read-only medium, SQLite cannot create its files beside the store. So the store is then opened as immutable.
     private static SqliteSession Open(string storePath, out int version)
     {
         try
@@ -98,9 +98,11 @@ internal static class SqliteBackup
         }
     }
 
-    /// <summary>Puts a copy in the place of the store, whose log goes with it. Answers what it holds, and where the store is that was there.</summary>
-    /// <remarks>The copy is checked whole, and opened as any store is, before anything of the old one is touched. <c>check</c> may then throw.</remarks>
-    /// <exception cref="JournalException">Somebody uses the store, or the copy cannot be used: the store is as it was.</exception>
+    /// <summary>Replaces the store with a backup. Returns the backup's counts, and the path to which the old store and its log were moved, if any.</summary>
+    /// <remarks>
+    /// Before the old store is touched, the backup is opened as a store, checked for integrity, and passed to <c>check</c>, which may throw.
+    /// </remarks>
+    /// <exception cref="JournalException">The store is in use, or the backup is unusable. The store is unchanged.</exception>
     internal static (Report Report, string? Replaced) Restore(string file, string storePath, Action<string>? tell = null, Action<string>? check = null)
     {
         using var held = StoreLock.Take(storePath);
@@ -109,7 +111,7 @@ internal static class SqliteBackup
         try
         {
             File.Copy(file, draft);
-            // Of a folder that was copied as it was.
+            // The backup has a write-ahead log if it comes from a plain copy of a data folder.
             if (File.Exists(file + "-wal")) File.Copy(file + "-wal", draft + "-wal");
             if (WhyUnusable(draft, tell) is var (fault, why))
                 throw new JournalException(fault, $"{file} {why}: it was not put back, and the store is as it was");
@@ -131,7 +133,7 @@ internal static class SqliteBackup
     {
         try
         {
-            // What was empty has been made a store by the opening.
+            // Opening an empty file creates a new store in it, which shows as a migration from version 0.
             using (var journal = SqliteJournal.Open(draft, new SqliteOptions { Tell = tell }))
             {
                 if (journal.Opening.MigratedFrom == 0) return (JournalFault.NotADatabase, "is empty");
@@ -143,8 +145,8 @@ internal static class SqliteBackup
         catch (JournalException e) when (e.Fault is JournalFault.NewerSchema) { return (e.Fault, "is of a newer release"); }
     }
 
-    // SQLite would lay a stranger's log over the store. Whoever has the store open has seen to that. Opening it as a journal would migrate it, and
-    // then an older release could not read the copy.
+    // Sets aside a write-ahead log of another store, which SQLite would apply to this one.
+    // The store is not opened as a journal for this, because that would migrate it, and an older release could not read the backup.
     private static void LookAfterLog(string storePath)
     {
         try
@@ -154,7 +156,7 @@ internal static class SqliteBackup
         }
         catch (JournalException e) when (e.Fault == JournalFault.Locked)
         {
-            // Then it is in use, and in order.
+            // The store is in use, so its log was checked when it was opened.
         }
     }
 
@@ -170,7 +172,7 @@ internal static class SqliteBackup
         };
     }
 
-    // A store has the whole phrase until this release has opened it.
+    // Removes half of the recovery phrase from the copy. A store contains the whole phrase until this release has opened it.
     private static void LeaveOutPhrase(string draft)
     {
         using var session = new SqliteSession(draft, SqliteOpenMode.ReadWrite, CacheKibibytes);
@@ -210,13 +212,13 @@ internal static class SqliteBackup
         FileFlush.Flush(file);
     }
 
-    // With its log, its lock and what else an opening makes.
+    // Deletes the temporary store with its log, its lock and the other files that opening creates.
     private static void DeleteAll(string draft)
     {
         foreach (string file in Directory.GetFiles(Path.GetDirectoryName(draft)!, Path.GetFileName(draft) + "*")) File.Delete(file);
     }
 
-    /// <summary>Ending of the copy's name while it is checked beside the store.</summary>
+    /// <summary>The suffix of a backup's temporary copy, which is checked beside the store before a restore.</summary>
     internal const string RestoringSuffix = ".restoring";
 
     private const int CacheKibibytes = 32 << 10;

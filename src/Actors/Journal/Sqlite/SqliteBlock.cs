@@ -6,11 +6,17 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>One row of the table of blocks: consecutive records of an object, packed together.</summary>
+/// <summary>One row of the table <c>block</c>: consecutive records of an object, compressed together.</summary>
 /// <remarks>
-/// Each part has a checksum, which covers its object, place and size too. Payload hashes are not stored: they follow from the payloads.
-/// Names are stored although they follow from the payloads, or opening a million entries would hash a million payloads. Blocks of 1,024 would save at most
-/// a tenth, and one payload would cost the unpacking of a thousand. Blocks from the first entry on would have each write rewrite one (decision 052).
+/// <para>
+/// A block has three parts: entry hashes (names), predecessors and tags (links), and payloads (texts).
+/// Each part has a checksum, which also covers the object, the place and the size. Payload hashes are computed instead of stored.
+/// Entry hashes are stored, because opening a million entries would otherwise hash a million payloads.
+/// </para>
+/// <para>
+/// Blocks of 1,024 entries would save at most a tenth, and reading one payload would unpack a thousand.
+/// New entries start as rows, because each write would otherwise rewrite a block.
+/// </para>
 /// </remarks>
 internal sealed class SqliteBlock
 {
@@ -19,7 +25,7 @@ internal sealed class SqliteBlock
     private readonly int _textBytes;
     private readonly bool _namesIntact, _linksIntact, _textsIntact;
 
-    /// <summary>Takes the current row of a query that begins with <see cref="All"/>.</summary>
+    /// <summary>Reads the current row of a query that selects the columns <see cref="All"/>.</summary>
     private SqliteBlock(SqliteSession session, SqliteStatement row, ContentHash objectId)
     {
         (_session, Place) = (session, row.Integer(0));
@@ -44,10 +50,10 @@ internal sealed class SqliteBlock
     /// <summary>Whether every part matches its checksum.</summary>
     internal bool IsIntact => _namesIntact && _linksIntact && _textsIntact;
 
-    /// <summary>Whether an entry of that name is at a place of this block.</summary>
+    /// <summary>Returns whether this block has the given entry at the given place.</summary>
     internal bool Has(long place, ContentHash entry) => place >= Place && place < Place + Count && NameOf((int)(place - Place)) == entry;
 
-    /// <summary>The blocks of an object from a number on.</summary>
+    /// <summary>Returns the blocks of an object that begin at or after an arrival number.</summary>
     internal static IEnumerable<SqliteBlock> Read(SqliteSession session, long objectNumber, ContentHash objectId, long from)
     {
         var rows = session[$"SELECT {All} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
@@ -55,19 +61,19 @@ internal sealed class SqliteBlock
         while (rows.Step()) yield return new(session, rows, objectId);
     }
 
-    /// <summary>The block that has a place; null if it is in none.</summary>
+    /// <summary>Returns the block that contains a place, or null if there is none.</summary>
     internal static SqliteBlock? At(SqliteSession session, ContentHash objectId, long place)
     {
         var row = session[$"SELECT {All} FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
             .Bind(place).Bind(place - RecordCode.Number(place));
         if (!row.Step()) return null;
-        // The texts lie on pages of their own, which are not read for nothing.
+        // Check the range first, because the payloads are on separate pages, which need not be read for the wrong block.
         var block = row.Integer(0) + (row.Blob(5).Length / ContentHash.SizeBytes) > place ? new SqliteBlock(session, row, objectId) : null;
         row.Reset();
         return block;
     }
 
-    /// <summary>Where the block begins that has a place; null if it is in none.</summary>
+    /// <summary>Returns the first place of the block that contains a place, or null if there is none.</summary>
     internal static long? PlaceOf(SqliteSession session, long place)
     {
         var row = session["SELECT place, length(names) / 32 FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
@@ -79,12 +85,13 @@ internal sealed class SqliteBlock
     }
 
     /// <summary>Stores records as one block.</summary>
-    /// <param name="session">Where to.</param>
+    /// <param name="session">The writing connection.</param>
     /// <param name="objectId">The object.</param>
-    /// <param name="place">Of the first record.</param>
-    /// <param name="records">In the order of their places, which have no gaps.</param>
+    /// <param name="place">The place of the first record.</param>
+    /// <param name="records">Consecutive records in arrival order.</param>
     /// <param name="earlier">
-    /// How many places before the first record an entry is; less than 0 if it is not before. Payloads that mention the entry store that in place of its name.
+    /// Returns the number of places between an earlier entry and the block, or a negative number if the entry is not before the block.
+    /// A payload that mentions the entry stores this number instead of the hash.
     /// </param>
     internal static void Write(
         SqliteSession session,
@@ -117,12 +124,12 @@ internal sealed class SqliteBlock
         long Checksum(BlockPart part, ReadOnlySpan<byte> text, long size) => RecordCode.BlockChecksum(objectId, place, (long)part, size, text);
     }
 
-    /// <summary>The blocks of an object, each for <see cref="ReadLog"/>.</summary>
+    /// <summary>Returns a query over the blocks of an object, without payloads. Pass each row to <see cref="ReadLog"/>.</summary>
     internal static SqliteStatement Rows(SqliteSession session, long objectNumber) =>
         session[$"SELECT {Index} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
             .Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));
 
-    /// <summary>Takes the entries of the current row without their payloads, as the log has them; null where something is damaged.</summary>
+    /// <summary>Decodes the current row into the form of the in-memory log, without payloads. Returns null if the block is damaged.</summary>
     internal static LogBlock? ReadLog(SqliteStatement row, ContentHash objectId, LogRoom room)
     {
         long place = row.Integer(0), bytes = row.Integer(1);
@@ -133,12 +140,13 @@ internal sealed class SqliteBlock
         return isIntact && room.TryName(names) ? SqliteBlockCode.ReadBlock(names.Length / ContentHash.SizeBytes, links, room) : null;
     }
 
-    /// <summary>All payloads; null where something is damaged.</summary>
+    /// <summary>Decompresses all payloads. Returns null if the block is damaged.</summary>
     internal UnpackedBlock? Unpack()
     {
         if (!IsIntact || !TextUnpacker.TryOpen(_texts, _textBytes, out var texts, out _)) return null;
         texts.Earlier = new SqliteMentions(_session, Place).NameOf;
-        if (Count == 1) return texts.TryNext(out var only, out _) ? new(Place, _names, only, [only.Length]) : null;   // such as a piece of a file
+        // A single payload, such as a piece of an attachment, needs no copy.
+        if (Count == 1) return texts.TryNext(out var only, out _) ? new(Place, _names, only, [only.Length]) : null;
         var all = new byte[_textBytes];
         int[] ends = new int[Count];
         for (int i = 0, at = 0; i < Count; i++)
@@ -151,7 +159,7 @@ internal sealed class SqliteBlock
         return new(Place, _names, all, ends);
     }
 
-    /// <summary>The records one by one, each hashed again: of a damaged block, what still hashes to its name comes through.</summary>
+    /// <summary>Returns the records with their payloads hashed again, so that a scan can find the intact ones in a damaged block.</summary>
     internal IEnumerable<Record> Records()
     {
         var log = _linksIntact ? SqliteBlockCode.ReadBlock(Count, _links) : null;
@@ -160,13 +168,14 @@ internal sealed class SqliteBlock
         Reject why = default;
         if (!TextUnpacker.TryOpen(_texts, _textBytes, out var texts, out _)) damage ??= "the payloads of its block cannot be read";
         else texts.Earlier = new SqliteMentions(_session, Place).NameOf;
-        int count = _textsIntact && texts is not null ? Math.Min(Count, texts.Count) : Count;   // too many names would reach into the next block
+        // If the hashes are damaged and too many, the extra records would overlap the next block.
+        int count = _textsIntact && texts is not null ? Math.Min(Count, texts.Count) : Count;
         for (int i = 0; i < count; i++)
         {
             ReadOnlyMemory<byte> text = default;
             if (texts is not null && !texts.TryNext(out text, out why))
             {
-                texts = null;   // what comes behind cannot be told apart any more
+                texts = null;   // After this error, the boundaries of the remaining payloads are unknown.
                 damage ??= $"the payload cannot be read ({why.Detail})";
             }
             var record = new Record(Place + i, NameOf(i), damage)
@@ -183,7 +192,7 @@ internal sealed class SqliteBlock
 
     private ContentHash NameOf(int index) => ContentHash.FromDigest(_names.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes));
 
-    /// <summary>A record of a block, as the walk over an index takes it.</summary>
+    /// <summary>A record of a block, in the form that an index scan reads.</summary>
     internal sealed class Record(long place, ContentHash entry, string? damage) : IIndexRow
     {
         private readonly byte[] _hash = entry.ToBytes();
@@ -219,21 +228,21 @@ internal sealed class SqliteBlock
     private const string All = Index + ", texts_checksum, texts";
 }
 
-/// <summary>A record on its way into a block.</summary>
-/// <param name="Entry">Its name.</param>
-/// <param name="Prev">Its predecessors, as <see cref="RecordCode.WritePrev"/> writes them.</param>
-/// <param name="Tags">Its tags.</param>
-/// <param name="Payload">Its payload.</param>
+/// <summary>A record that is about to be written into a block.</summary>
+/// <param name="Entry">The entry's hash.</param>
+/// <param name="Prev">The entry's predecessors, as <see cref="RecordCode.WritePrev"/> encodes them.</param>
+/// <param name="Tags">The entry's encoded tags.</param>
+/// <param name="Payload">The entry's payload.</param>
 internal readonly record struct LooseRecord(ContentHash Entry, ReadOnlyMemory<byte> Prev, ReadOnlyMemory<byte> Tags, ReadOnlyMemory<byte> Payload);
 
-/// <summary>The payloads of a block, one behind the other.</summary>
+/// <summary>The decompressed payloads of a block, concatenated.</summary>
 internal sealed class UnpackedBlock(long place, byte[] names, ReadOnlyMemory<byte> texts, int[] ends)
 {
     internal int Bytes => names.Length + texts.Length + (ends.Length * sizeof(int));
 
     internal bool Has(long wanted) => wanted >= place && wanted < place + ends.Length;
 
-    /// <summary>The payload at a place of this block, which keeps no other payload alive; false if another entry is there.</summary>
+    /// <summary>Returns the payload at a place in memory that it shares with no other payload. Returns false if another entry is at that place.</summary>
     internal bool TryRead(long wanted, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         int index = (int)(wanted - place);

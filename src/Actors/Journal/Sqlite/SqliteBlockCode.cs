@@ -6,25 +6,25 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The parts of a block that have checksums of their own, so that damage to one says nothing of the others.</summary>
+/// <summary>The parts of a block. Each has its own checksum, so that the others remain usable if one is damaged.</summary>
 internal enum BlockPart
 {
-    /// <summary>The names of the entries.</summary>
+    /// <summary>The hashes of the entries.</summary>
     Names = 1,
-    /// <summary>Their predecessors and tags.</summary>
+    /// <summary>The predecessors and tags of the entries.</summary>
     Links = 2,
-    /// <summary>Their payloads.</summary>
+    /// <summary>The payloads of the entries.</summary>
     Texts = 3,
 }
 
-/// <summary>Codec of the predecessors and tags in a block.</summary>
+/// <summary>Encodes and decodes the predecessors and tags in a block.</summary>
 /// <remarks>
-/// Shape: the lengths of both lists (seven bits a byte, the lowest first), then the two lists of <see cref="LogBlock"/>, compressed with Brotli. Most
-/// entries build on the one before and have the tags that it has, so a list of 256 takes some ten bytes.
+/// The format is the lengths of both lists as varints, and then the two lists of <see cref="LogBlock"/>, compressed with Brotli.
+/// Most entries follow the previous entry and have the same tags, so a list of 256 takes about ten bytes.
 /// </remarks>
 internal static class SqliteBlockCode
 {
-    /// <summary>Most entries in a block.</summary>
+    /// <summary>The maximum number of entries in a block.</summary>
     internal const int EntriesMax = 1 << 16;
 
     internal static byte[] WriteLinks(ReadOnlySpan<byte> prev, ReadOnlySpan<byte> tags)
@@ -48,7 +48,7 @@ internal static class SqliteBlockCode
         }
     }
 
-    /// <summary>Reads what <see cref="WriteLinks"/> wrote, into a room if there is one; null if the bytes are no such lists.</summary>
+    /// <summary>Decodes the output of <see cref="WriteLinks"/>, into the given buffer if there is one. Returns null if the bytes are malformed.</summary>
     internal static LogBlock? ReadBlock(int count, ReadOnlySpan<byte> links, LogRoom? room = null)
     {
         int at = 0;
@@ -58,7 +58,7 @@ internal static class SqliteBlockCode
         return new(count, all[..(int)prev], all[(int)prev..]);
     }
 
-    /// <summary>Splits a block's lists into those of its entries; false if they are not so many.</summary>
+    /// <summary>Splits a block's lists into the ranges of its entries. Returns false if the lists do not match the entry count.</summary>
     internal static bool TrySplit(LogBlock block, [NotNullWhen(true)] out (Range Prev, Range Tags)[]? entries)
     {
         entries = null;
@@ -80,22 +80,22 @@ internal static class SqliteBlockCode
     }
 
     private const int NumberBytesMax = 5;
-    private const int Quality = 2;   // 3 takes twice as long, for a length that is less by 3 in 1,000
+    private const int Quality = 2;   // Brotli quality 3 takes twice as long, and saves only 0.3 %.
     private const int WindowBits = 18;
     private const long LinksBytesMax = 1 << 30;
 }
 
-/// <summary>Puts together the predecessor and tag lists of a block.</summary>
-/// <param name="tagBytes">About how long the tags are.</param>
+/// <summary>Builds the predecessor and tag lists of a block.</summary>
+/// <param name="tagBytes">The expected total size of the tags in bytes.</param>
 internal sealed class LinksWriter(int tagBytes = 256)
 {
     private readonly ArrayBufferWriter<byte> _prev = new(), _tags = new(tagBytes);
 
-    /// <summary>Takes the next entry's predecessors, as <see cref="RecordCode.WritePrev"/> wrote them, and its tags.</summary>
+    /// <summary>Adds the next entry's predecessors, as <see cref="RecordCode.WritePrev"/> encoded them, and its tags.</summary>
     internal void Add(ReadOnlySpan<byte> prev, ReadOnlySpan<byte> tags)
     {
         int links = 0;
-        foreach (byte digit in prev) if (digit < 0x80) links++;   // each distance ends with such a one
+        foreach (byte digit in prev) if (digit < 0x80) links++;   // Each distance is a varint, whose last byte is below 0x80.
         Put(_prev, links, prev);
         Put(_tags, tags.Length, tags);
     }

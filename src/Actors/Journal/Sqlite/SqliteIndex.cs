@@ -3,21 +3,21 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The index records of one object in a SQLite store, from blocks and from rows of their own.</summary>
-/// <remarks>The caller holds a transaction, and uses the session for no other index meanwhile.</remarks>
+/// <summary>Reads the index records of one object in a SQLite store, from both blocks and rows.</summary>
+/// <remarks>The caller holds a transaction, and must not read another index on the same connection meanwhile.</remarks>
 internal sealed class SqliteIndex(SqliteSession session, long objectNumber, ContentHash objectId)
 {
-    /// <summary>The payload of the record that came last, if it was in a block: then it was read and hashed.</summary>
+    /// <summary>The payload of the record that was returned last, if that came from a block and so was already hashed. Null for a row.</summary>
     internal ReadOnlyMemory<byte>? Payload { get; private set; }
 
-    /// <summary>Blocks of which some part does not match its checksum, whatever of their records came through.</summary>
+    /// <summary>The places of the blocks read so far that have a bad checksum, even if their records were intact.</summary>
     internal List<long> Damaged { get; } = [];
 
-    /// <summary>A walk over the records.</summary>
+    /// <summary>Creates an integrity scan for the object's records.</summary>
     internal IndexScan Scan(IReadOnlyDictionary<long, string> damaged, EntryNames? before = null) =>
         new(objectId, Counts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true), damaged, before);
 
-    /// <summary>A walk over the records of an old or broken store, which may have no frontiers.</summary>
+    /// <summary>Creates an integrity scan that ignores the stored heads, which an old or damaged store may lack.</summary>
     internal IndexScan SalvageScan() =>
         new(objectId, Counts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false), new Dictionary<long, string>());
 
@@ -30,7 +30,7 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         return counts;
     }
 
-    /// <summary>The records from a number on, in the order of their places.</summary>
+    /// <summary>Returns the records in arrival order, starting at an arrival number.</summary>
     internal IEnumerable<IIndexRow> Rows(long from = 0)
     {
         using var blocks = SqliteBlock.Read(session, objectNumber, objectId, from).GetEnumerator();
@@ -52,7 +52,7 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         }
     }
 
-    /// <summary>The same, going on behind pages that cannot be read.</summary>
+    /// <summary>Returns the records in arrival order, and skips those on unreadable pages.</summary>
     internal IEnumerable<IIndexRow> RowsSkippingBadPages(bool hasBlocks)
     {
         long next = Counts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false).Next;
@@ -95,11 +95,11 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         }
     }
 
-    /// <summary>The log as it is kept, without hashing anything again; null if something in it has to be put right.</summary>
+    /// <summary>Reads the log without hashing the entries of blocks again. Returns null if the object needs a repair.</summary>
     internal StoredLog? ReadLog()
     {
         var counts = Counts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true);
-        if (!counts.Trusted || counts.Entries > Array.MaxLength) return null;   // nor does it say how much room is needed
+        if (!counts.Trusted || counts.Entries > Array.MaxLength) return null;   // Without a trusted entry count, the buffer cannot be sized.
         var room = new LogRoom((int)counts.Entries);
         var names = new EntryNames(room.Names);
         var numbers = new DenseNumbers();
@@ -123,7 +123,8 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         }
     }
 
-    // Rows before a block are those that were damaged when it was made, and have been put right since. Null if there are none, or not all.
+    // Reads the rows in a gap between blocks. Such rows were damaged during compaction, and may be intact now.
+    // Returns null unless the whole range consists of intact rows.
     private LogBlock? RowsAsBlock(long from, long to, LogRoom room)
     {
         if (to - from > SqliteBlockCode.EntriesMax) return null;

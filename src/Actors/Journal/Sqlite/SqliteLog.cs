@@ -2,15 +2,15 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The write-ahead log that a crash leaves beside a store, and that belongs to that very file.</summary>
+/// <summary>Checks that the write-ahead log which a crash left beside a store belongs to that store.</summary>
 /// <remarks>
-/// Whoever puts a backup in the place of a crashed node's store leaves its log there, and SQLite lays the log's pages over
-/// those of the backup. Nothing in the two says that they are strangers. So what a crash has left is checked as a whole,
-/// which reads the file once, and the log is set aside if the file is whole without it and not with it.
+/// If a user copies a backup over a crashed node's store, the old log remains, and SQLite applies its pages to the backup.
+/// Neither file records that they do not belong together. So after a crash both get an integrity check, which reads the file once.
+/// The log is set aside if the database is intact only without it.
 /// </remarks>
 internal static class SqliteLog
 {
-    /// <summary>Sets aside a log that is not of this file; answers where it is then.</summary>
+    /// <summary>Renames a log that belongs to another database. Returns its new path, or null if nothing was renamed.</summary>
     internal static string? SetAsideIfForeign(string path)
     {
         string log = path + "-wal";
@@ -27,11 +27,12 @@ internal static class SqliteLog
         }
         finally
         {
-            if (!whole) File.Move(aside, log, overwrite: true);   // the log is not what is wrong; looking has made an empty one
+            // The database is also damaged without the log, so put the log back. It replaces the empty log that the check created.
+            if (!whole) File.Move(aside, log, overwrite: true);
         }
     }
 
-    /// <summary>Whether all pages of a database fit together.</summary>
+    /// <summary>Returns whether the database passes SQLite's <c>quick_check</c>.</summary>
     internal static bool IsWhole(string path)
     {
         try
@@ -46,7 +47,7 @@ internal static class SqliteLog
         }
     }
 
-    /// <summary>The first name with a number behind it that no file has.</summary>
+    /// <summary>Returns the path with the lowest numeric suffix for which no file exists.</summary>
     internal static string FreeName(string path)
     {
         int number = 1;
@@ -54,7 +55,7 @@ internal static class SqliteLog
         return $"{path}-{number}";
     }
 
-    // A store says in its header that it has logs before its first one is written; a fresh copy does not.
+    // Returns whether the header says WAL mode. A store sets that before it writes its first log, but a fresh backup does not have it.
     private static bool HasLogs(string path)
     {
         Span<byte> header = stackalloc byte[WriteVersionAt + 1];

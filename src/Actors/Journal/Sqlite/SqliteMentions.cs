@@ -2,12 +2,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The names that the payloads of one block mention by how far before it their entries are.</summary>
+/// <summary>Resolves the entry hashes that a block's payloads mention. The block stores them as distances to earlier entries.</summary>
 internal sealed class SqliteMentions(SqliteSession session, long place)
 {
-    private readonly List<(long First, byte[] Names)> _read = [];   // texts mention their neighbours: the next is often in a block that was read
+    // The blocks that were already read. Payloads mention nearby entries, so the next hash is often in one of them.
+    private readonly List<(long First, byte[] Names)> _read = [];
 
-    /// <summary>The name of the entry so many places before the one that is right before the block; null if it is not there.</summary>
+    /// <summary>Returns the hash of an earlier entry, where 0 means the entry directly before the block. Returns null if it is missing.</summary>
     internal ContentHash? NameOf(int before)
     {
         long wanted = place - 1 - before;
@@ -24,7 +25,7 @@ internal sealed class SqliteMentions(SqliteSession session, long place)
                 _read.Add(block);
                 if (NameIn(block, wanted) is { } name) return name;
             }
-            // One that was damaged when its neighbours were folded is a row still.
+            // An entry that was damaged when its neighbours were compacted is still a row.
             row = session["SELECT hash FROM entry WHERE place = ? /* mentioned */"].Bind(wanted);
             if (!row.Step()) return null;
             ContentHash? alone = row.Blob(0) is { Length: ContentHash.SizeBytes } hash ? ContentHash.FromDigest(hash) : null;
@@ -33,7 +34,7 @@ internal sealed class SqliteMentions(SqliteSession session, long place)
         }
         catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
         {
-            return null;   // the payload cannot be told without it
+            return null;   // The caller cannot reconstruct the payload without this hash, and reports it as damaged.
         }
     }
 

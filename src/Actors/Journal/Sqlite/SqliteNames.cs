@@ -3,28 +3,29 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Finds names in the blocks of objects: for each object that was asked about, a table in memory of where its names may be.</summary>
+/// <summary>An in-memory index that finds entries in blocks by their hash, with one table for each queried object. Thread-safe.</summary>
 /// <remarks>
-/// Blocks have no index of names on the disk, which would take as much as all else but the names. Who reads a log needs none, and what is written builds
-/// on what came lately. So a table is made, from the names, for the first question that only it can answer: what a peer announces of an object that sleeps,
-/// or a branch that began long ago. Tables take some 12 to 24 bytes a name, and the least recently used go beyond <see cref="BytesMax"/>.
-/// Safe for use from several threads.
+/// Blocks have no such index on disk, because it would be as large as all their other data except the hashes.
+/// It is rarely needed: reading a log uses none, and new entries build on recent ones.
+/// So a table is built on first use, such as when a peer announces heads of a passivated object, or a branch starts from an old entry.
+/// A table takes about 12 to 24 bytes for each entry. Above <see cref="BytesMax"/>, the least recently used tables are evicted.
 /// </remarks>
 internal sealed class SqliteNames
 {
     private readonly LinkedList<Table> _byUse = [];
     private readonly Dictionary<long, LinkedListNode<Table>> _tables = [];
 
-    /// <summary>The number of an entry in the blocks of an object, as the session sees them; null if it is in none.</summary>
-    /// <param name="session">What is asked.</param>
-    /// <param name="objectNumber">The object.</param>
-    /// <param name="name">The entry.</param>
-    /// <param name="below">Blocks that begin at this number or behind it do not count.</param>
-    /// <param name="isRecent">Whether the last block is worth a look of its own.</param>
+    /// <summary>Returns the arrival number of an entry, or null if the connection sees it in none of the object's blocks.</summary>
+    /// <param name="session">The connection to query.</param>
+    /// <param name="objectNumber">The object's number in the tables.</param>
+    /// <param name="name">The entry's hash.</param>
+    /// <param name="below">Blocks that begin at or after this arrival number are ignored.</param>
+    /// <param name="isRecent">Whether the entry is likely to be in the last block, which is then searched first.</param>
     internal long? Find(SqliteSession session, long objectNumber, ContentHash name, long below = RecordCode.NumbersMax, bool isRecent = true)
     {
         long last = RecordCode.Place(objectNumber, 0) + below - 1;
-        if (isRecent && InBlock(session, objectNumber, last, name, place: null) is { } recent) return recent;   // often it is, and then nothing else is read
+        // A hit in the last block is common, and avoids building the table.
+        if (isRecent && InBlock(session, objectNumber, last, name, place: null) is { } recent) return recent;
         foreach (long number in Candidates(session, objectNumber, name, below))
         {
             if (IsAt(session, objectNumber, number, name)) return number;
@@ -32,14 +33,14 @@ internal sealed class SqliteNames
         return null;
     }
 
-    /// <summary>Whether an entry is the one of that number in the blocks of an object.</summary>
+    /// <summary>Returns whether a block of the object has the entry at that arrival number.</summary>
     internal static bool IsAt(SqliteSession session, long objectNumber, long number, ContentHash name)
     {
         long place = RecordCode.Place(objectNumber, number);
         return InBlock(session, objectNumber, place, name, place) is not null;
     }
 
-    // Looks into the last block that begins no later than a place: at one place of it, or at all.
+    // Searches the last block that begins at or before "from": only at "place" if that is given, and otherwise everywhere.
     private static long? InBlock(SqliteSession session, long objectNumber, long from, ContentHash name, long? place)
     {
         var row = session["SELECT place, names FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
@@ -64,7 +65,7 @@ internal sealed class SqliteNames
         return found < 0 ? null : RecordCode.Number(first) + (found / ContentHash.SizeBytes);
     }
 
-    // The numbers under which a name may be; all but few are right.
+    // Returns the arrival numbers at which the entry may be. False positives are rare.
     private long[] Candidates(SqliteSession session, long objectNumber, ContentHash name, long below)
     {
         Table table;
@@ -85,7 +86,7 @@ internal sealed class SqliteNames
         return found;
     }
 
-    /// <summary>Forgets an object's table.</summary>
+    /// <summary>Discards the table of an object.</summary>
     internal void Forget(long objectNumber)
     {
         lock (_tables) if (_tables.Remove(objectNumber, out var node)) _byUse.Remove(node);
@@ -103,18 +104,19 @@ internal sealed class SqliteNames
         }
     }
 
-    /// <summary>A hash table without buckets: 32 bits of the name beside the number, 0 where nothing is.</summary>
+    /// <summary>An open-addressing hash table. A slot holds a 32-bit fingerprint of the entry's hash and the arrival number, or 0 if it is empty.</summary>
     private sealed class Table(long objectNumber)
     {
         private ulong[] _slots = new ulong[64];
         private int _count;
-        private long _covered;   // all records below this number are in here, in whatever form they were
+        private long _covered;   // The table contains all records below this arrival number, whether they were rows or in blocks.
 
         internal long ObjectNumber => objectNumber;
 
         internal long Bytes => _slots.LongLength * sizeof(ulong);
 
-        // Rows that lie before a block will be folded themselves: so they are taken along, and looked for in the tables of rows as long as they are there.
+        // Adds the blocks that are not indexed yet. Rows between them are added too, because they may be compacted later.
+        // Until then, callers find those entries in the row tables.
         internal void Extend(SqliteSession session, long below)
         {
             if (below <= _covered) return;
@@ -166,7 +168,7 @@ internal sealed class SqliteNames
             _slots = new ulong[size];
             foreach (ulong slot in old)
             {
-                // The mark has the bits that say where a name belongs.
+                // The fingerprint contains the bits that select the slot, so the full hash is not needed.
                 if (slot == 0) continue;
                 int at = (int)((slot >> 33) & (ulong)(size - 1));
                 while (_slots[at] != 0) at = (at + 1) & (size - 1);
@@ -174,7 +176,7 @@ internal sealed class SqliteNames
             }
         }
 
-        // Names are digests, so any of their bits spread well. The lowest bit is set to tell a name from nothing.
+        // Any bits of a digest are evenly distributed. The lowest bit is set, so that a used slot is never 0.
         private static uint MarkOf(ReadOnlySpan<byte> digest) => BinaryPrimitives.ReadUInt32LittleEndian(digest) | 1;
 
         private int SlotOf(ReadOnlySpan<byte> digest) => (int)((MarkOf(digest) >> 1) & (uint)(_slots.Length - 1));

@@ -3,24 +3,24 @@ namespace Hhs.Actors.Journal;
 /// <summary>Options for opening a SQLite store.</summary>
 internal sealed record SqliteOptions
 {
-    /// <summary>Size that the file may grow to.</summary>
+    /// <summary>The size limit of the file in bytes, or null for no limit.</summary>
     internal long? BytesMax { get; init; }
 
-    /// <summary>Entries that fill a block.</summary>
+    /// <summary>The number of entries in a full block.</summary>
     internal int BlockEntries { get; init; } = 256;
 
-    /// <summary>Bytes of payloads, tags and predecessors that fill a block before that. A single entry may have more.</summary>
+    /// <summary>The bytes of payloads, tags and predecessors at which a block is full, even with fewer entries. A single entry may be larger.</summary>
     internal int BlockBytes { get; init; } = 128 << 10;
 
-    /// <summary>Most bytes in use of a store that is written anew to give space back. With more, its opening would take minutes.</summary>
+    /// <summary>The most data, in bytes, that a store may hold to be shrunk at opening. A larger rewrite would take minutes.</summary>
     internal long RewrittenBytesMax { get; init; } = 1L << 30;
 
-    /// <summary>Whether a file of 0 bytes is a store that was lost, and not a place for a new one.</summary>
+    /// <summary>Whether a file of 0 bytes is refused as a lost store. If false, a new store is created in it.</summary>
     internal bool RefusesEmpty { get; init; }
 
-    /// <summary>Told what takes long, in whole sentences.</summary>
+    /// <summary>Receives log messages about slow operations, damage and other warnings.</summary>
     internal Action<string>? Tell { get; init; }
 
-    /// <summary>Time between two of these.</summary>
+    /// <summary>The interval between two progress messages.</summary>
     internal TimeSpan TellEvery { get; init; } = TimeSpan.FromSeconds(2);
 }

@@ -3,22 +3,22 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Copies what is intact out of a store whose file SQLite calls corrupt into a new one.</summary>
+/// <summary>Copies the intact data of a corrupt SQLite store into a new store.</summary>
 /// <remarks>
-/// Records are asked for one by one, so a page that cannot be read costs what is on it (and what depends on that), not all
-/// that comes behind it. Each copied record passed the same checks as on every reading. Peers supply the rest.
+/// Records are read one by one, so an unreadable page loses only its own records and their successors.
+/// Each copied record passes the same checks as on a normal read. Peers can supply the rest.
 /// </remarks>
 [EditorBrowsable(Never)] public static class SqliteSalvage
 {
-    /// <summary>Result of a salvage.</summary>
-    /// <param name="Objects">Objects of which something was saved.</param>
-    /// <param name="Entries">Entries saved.</param>
-    /// <param name="Lost">Entries that the old store had counted or quarantined, and that could not be saved.</param>
+    /// <summary>The result of a salvage.</summary>
+    /// <param name="Objects">The number of objects of which at least one entry was saved.</param>
+    /// <param name="Entries">The number of saved entries.</param>
+    /// <param name="Lost">The number of entries that the old store had counted or quarantined, and that could not be saved.</param>
     public sealed record Report(int Objects, long Entries, long Lost);
 
     /// <summary>Copies the intact entries and the settings of one store into a store that does not exist yet.</summary>
-    /// <exception cref="JournalException">The old file is in use, or too damaged to list its objects; the fault says which.</exception>
-    /// <exception cref="ArgumentException">There is a file at the new path already.</exception>
+    /// <exception cref="JournalException">The old file is in use, or too damaged to list its objects. The fault says which.</exception>
+    /// <exception cref="ArgumentException">A file already exists at the new path.</exception>
     public static Report Copy(string damagedPath, string freshPath)
     {
         damagedPath = Path.GetFullPath(damagedPath);
@@ -52,7 +52,7 @@ namespace Hhs.Actors.Journal;
         return objects;
     }
 
-    // Entries in quarantine are no longer in their object's count.
+    // Quarantined entries are counted separately, because their object's count no longer includes them.
     private static long CountQuarantined(SqliteSession old)
     {
         try
@@ -110,7 +110,7 @@ namespace Hhs.Actors.Journal;
         }
         catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
         {
-            // Names can be given again; entries matter more.
+            // Lost settings, such as the names of objects, must not fail the salvage, because the entries matter more.
         }
     }
 

@@ -1,16 +1,20 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>The tables of a SQLite journal, version by version.</summary>
+/// <summary>The tables of a SQLite journal and their migrations.</summary>
 /// <remarks>
-/// A record's place is its object's small number in the upper half and its arrival number in the lower: one integer key, so
-/// an object's records lie together in arrival order, appending to one object is sequential, and the payloads, in a table
-/// of their own under the same key, are not paged through by who reads the index.
-/// New records are rows of these tables. Later they are folded: up to 256 in a row become one row of <c>block</c>, under the place of the first. The
-/// column <c>folded</c> is the number below which there is nothing to fold any more.
+/// <para>
+/// A record's key is called its place. It has the object's number in the upper 32 bits, and the entry's arrival number in the lower.
+/// So an object's records are adjacent and in arrival order, and appending is sequential.
+/// Payloads have their own table with the same key, so reading the index does not load them.
+/// </para>
+/// <para>
+/// New records are rows of these tables. Compaction later turns up to 256 consecutive records into one row of <c>block</c>, keyed by the first place.
+/// The column <c>folded</c> is the arrival number below which nothing is left to compact.
+/// </para>
 /// </remarks>
 internal static class SqliteSchema
 {
-    /// <summary>What each version adds to the one before; the version is the number of steps taken.</summary>
+    /// <summary>The migration script of each version. The schema version is the number of scripts that have run.</summary>
     internal static readonly string[] Steps =
     [
         """
@@ -27,12 +31,12 @@ internal static class SqliteSchema
         CREATE INDEX quarantine_entry ON quarantine (object, entry);
         CREATE TABLE setting (name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;
         """,
-        "ALTER TABLE object ADD COLUMN frontier BLOB",   // computed at opening where it is null
-        "ALTER TABLE object ADD COLUMN bytes INTEGER",   // counted at opening where it is null
-        $"{BlockTable}; ALTER TABLE object ADD COLUMN folded INTEGER",   // null: written by a release that had no blocks
+        "ALTER TABLE object ADD COLUMN frontier BLOB",   // A null frontier is computed when the store is opened.
+        "ALTER TABLE object ADD COLUMN bytes INTEGER",   // A null size is measured when the store is opened.
+        $"{BlockTable}; ALTER TABLE object ADD COLUMN folded INTEGER",   // Null means that a release without blocks wrote the object.
     ];
 
-    /// <summary>The version from which on there are blocks.</summary>
+    /// <summary>The first schema version that has blocks.</summary>
     internal const int BlocksSince = 5;
 
     private const string BlockTable =
@@ -45,7 +49,7 @@ internal static class SqliteSchema
     /// <summary>The version that this release writes.</summary>
     internal static int Version => Steps.Length;
 
-    /// <summary>The version of a store, 0 of a new one; refuses what is not ours, and what this release does not know.</summary>
+    /// <summary>Returns the schema version, or 0 for a new store. Throws for another program's database, a newer version or an inconsistent one.</summary>
     internal static int VersionOf(SqliteSession session, string path)
     {
         long owner = session.Number("PRAGMA application_id"), found = session.Number("PRAGMA user_version");
@@ -56,8 +60,8 @@ internal static class SqliteSchema
         return (int)found;
     }
 
-    /// <summary>Refuses what is not ours before anything is written to it, then takes the missing steps.</summary>
-    /// <returns>The version found, if it was not the present one.</returns>
+    /// <summary>Refuses a foreign or newer database before writing to it, and otherwise runs the missing migrations.</summary>
+    /// <returns>The version that was found (0 for a new store), or null if it was already current.</returns>
     internal static int? Migrate(SqliteSession session, string path)
     {
         int found = VersionOf(session, path);
@@ -71,7 +75,9 @@ internal static class SqliteSchema
         return found;
     }
 
-    /// <summary>Makes a store without blocks, which cannot be written to, look to this connection as if it had none yet.</summary>
+    /// <summary>
+    /// Creates a temporary table and view, so that this connection reads a read-only store of the version before blocks like a current one.
+    /// </summary>
     internal static void Overlay(SqliteSession session) => session.Execute(
         $"""
         PRAGMA temp_store = MEMORY;
@@ -79,6 +85,6 @@ internal static class SqliteSchema
         CREATE TEMP VIEW object AS SELECT id, hash, entries, next, frontier, bytes, 0 AS folded FROM main.object;
         """);
 
-    /// <summary>"hhsj", which tools such as file(1) can tell.</summary>
+    /// <summary>The ASCII bytes "hhsj" in the file header, by which tools such as file(1) can identify a store.</summary>
     internal const int ApplicationId = 0x6868736a;
 }

@@ -3,10 +3,10 @@ using SQLitePCL;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>One connection with its prepared statements; every failure leaves as a <see cref="JournalException"/>.</summary>
+/// <summary>One SQLite connection with its prepared statements. It throws every SQLite error as a <see cref="JournalException"/>.</summary>
 /// <remarks>
-/// It speaks SQLite's own interface: binding spans costs no allocation, no boxing, and a start loads nothing of ADO.NET. Closing leaves the
-/// write-ahead log as it is, until <see cref="FoldLogAtClose"/>.
+/// It calls SQLite's C interface directly, so binding a span does not allocate or box, and start-up does not load ADO.NET.
+/// Closing leaves the write-ahead log unchanged, unless <see cref="FoldLogAtClose"/> was called.
 /// </remarks>
 internal sealed class SqliteSession : IDisposable
 {
@@ -23,7 +23,7 @@ internal sealed class SqliteSession : IDisposable
             SqliteOpenMode.ReadWrite => raw.SQLITE_OPEN_READWRITE,
             _ => raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE,
         };
-        // SQLite needs to write beside a file with logs, unless it is told that nobody can change it.
+        // In WAL mode, SQLite must create files beside the database, unless it is opened as immutable.
         int code = frozen
             ? raw.sqlite3_open_v2($"{new Uri(path).AbsoluteUri}?immutable=1", out _handle, flags | raw.SQLITE_OPEN_URI, null)
             : raw.sqlite3_open_v2(path, out _handle, flags, null);
@@ -32,9 +32,9 @@ internal sealed class SqliteSession : IDisposable
             Check(code);
             Check(raw.sqlite3_busy_timeout(Handle, BusyMilliseconds));
             Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _));
-            // A file shorter than its header says is refused outright, unless this is set before anything is read.
+            // SQLite refuses a file that is shorter than its header says, unless this is set before the first read.
             if (salvage) Execute("PRAGMA writable_schema = 1");
-            // Without them a commit on macOS waits for the drive's cache, not for the disk. Other systems know no difference.
+            // Without these, a commit on macOS reaches only the drive's cache. They have no effect on other systems.
             Execute("PRAGMA fullfsync = 1; PRAGMA checkpoint_fullfsync = 1");
             Execute($"PRAGMA cache_size = -{cacheKibibytes}");
         }
@@ -49,7 +49,7 @@ internal sealed class SqliteSession : IDisposable
 
     private sqlite3 Handle => _handle.IsClosed ? throw new ObjectDisposedException(nameof(SqliteSession)) : _handle;
 
-    /// <summary>The statement of that text, reset, ready to be bound.</summary>
+    /// <summary>Gets the cached prepared statement for the SQL text, reset and ready for binding.</summary>
     internal SqliteStatement this[string sql]
     {
         get
@@ -64,19 +64,19 @@ internal sealed class SqliteSession : IDisposable
         }
     }
 
-    /// <summary>Has the log written into the file when the last session closes: not before it is known that the two belong together.</summary>
+    /// <summary>Enables the checkpoint when the last connection closes. Call it only after checking that the log belongs to this database.</summary>
     internal void FoldLogAtClose() => Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, out _));
 
-    /// <summary>Ends what is running, from another thread.</summary>
+    /// <summary>Aborts the running statement. Another thread may call this.</summary>
     internal void Interrupt() => raw.sqlite3_interrupt(Handle);
 
-    /// <summary>Runs statements that give nothing back, and are not worth keeping.</summary>
+    /// <summary>Runs statements without results, and does not cache them.</summary>
     internal void Execute(string sql) => Check(raw.sqlite3_exec(Handle, sql));
 
-    /// <summary>The first column of the first row, as a number.</summary>
+    /// <summary>Returns the first column of the first row as a number, or 0 if there is no row.</summary>
     internal long Number(string sql) => this[sql].First() ?? 0;
 
-    /// <summary>Runs the work as one transaction: all of it is durable when this returns, or none of it after an exception.</summary>
+    /// <summary>Runs the work as one transaction. It is committed when this returns, and rolled back after an exception.</summary>
     internal void Transact(Action work)
     {
         this["BEGIN IMMEDIATE"].Run();
@@ -87,27 +87,27 @@ internal sealed class SqliteSession : IDisposable
         }
         catch
         {
-            // Some failures (a full disk) have rolled back already; a second attempt would hide the first error.
+            // After some errors, such as a full disk, SQLite has already rolled back. A second rollback would hide the first error.
             foreach (var statement in _prepared.Values) statement.Reset();
             if (raw.sqlite3_get_autocommit(Handle) == 0) raw.sqlite3_exec(Handle, "ROLLBACK");
             throw;
         }
     }
 
-    /// <summary>Ends what was being read, wherever it stopped.</summary>
+    /// <summary>Resets all statements and ends the open read transaction.</summary>
     internal void EndRead()
     {
         foreach (var statement in _prepared.Values) statement.Reset();
         if (raw.sqlite3_get_autocommit(Handle) == 0) this["COMMIT"].Run();
     }
 
-    /// <summary>Whether the disk has failed it.</summary>
+    /// <summary>Whether this connection has had an I/O error.</summary>
     internal bool HasFailed { get; private set; }
 
     internal void Check(int code)
     {
         if (code is raw.SQLITE_OK or raw.SQLITE_ROW or raw.SQLITE_DONE) return;
-        if (code == raw.SQLITE_IOERR) code = raw.sqlite3_extended_errcode(Handle);   // which says what it was
+        if (code == raw.SQLITE_IOERR) code = raw.sqlite3_extended_errcode(Handle);   // The extended code says which kind of I/O error it was.
         var failure = JournalFaults.FromSqlite(code, raw.sqlite3_errmsg(Handle).utf8_to_string(), _path, null);
         HasFailed |= failure.Fault == JournalFault.InputOutput;
         throw failure;
@@ -123,7 +123,7 @@ internal sealed class SqliteSession : IDisposable
     private const int BusyMilliseconds = 5000;
 }
 
-/// <summary>A prepared statement: bind in order, step, read columns.</summary>
+/// <summary>A prepared statement. Bind its parameters in order, step through the rows, and read their columns.</summary>
 internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session) : IDisposable
 {
     private int _bound;
@@ -142,12 +142,12 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
 
     internal SqliteStatement Bind(ReadOnlySpan<byte> value)
     {
-        // An empty span has no address, which SQLite would take for NULL.
+        // An empty span has a null pointer, which SQLite would bind as NULL.
         session.Check(value.IsEmpty ? raw.sqlite3_bind_zeroblob(handle, ++_bound, 0) : raw.sqlite3_bind_blob(handle, ++_bound, value));
         return this;
     }
 
-    /// <summary>Moves to the next row; false at the end, where the statement is reset.</summary>
+    /// <summary>Moves to the next row. After the last row, it resets the statement and returns false.</summary>
     internal bool Step()
     {
         int code = raw.sqlite3_step(handle);
@@ -163,7 +163,7 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
         while (Step()) { }
     }
 
-    /// <summary>The number in the first column of the first row; null if there is no row.</summary>
+    /// <summary>Returns the number in the first column of the first row, or null if there is no row.</summary>
     internal long? First()
     {
         if (!Step()) return null;
@@ -178,7 +178,7 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
 
     internal bool IsNull(int column) => raw.sqlite3_column_type(handle, column) == raw.SQLITE_NULL;
 
-    /// <summary>A blob's bytes, valid until the next step.</summary>
+    /// <summary>Returns a blob's bytes. They are valid only until the next step or reset.</summary>
     internal ReadOnlySpan<byte> Blob(int column) => raw.sqlite3_column_blob(handle, column);
 
     internal void Reset()
