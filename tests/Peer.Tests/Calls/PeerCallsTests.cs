@@ -53,7 +53,8 @@ public sealed class PeerCallsTests
         await CallTable.DoAsync(tab, "log.append", Literal.Map.Of(("id", written["id"]!), ("value", "a note")));
         Assert.True(ObjectInvitations.TryWrite(ContentHash.Parse(empty.Text("id")!), "", tab.Identity.KeyId.Hash, [], [], out byte[] invitation, out string why), why);
         foreach (var taking in (Func<Task>[])[() => CreateAsync("log"), () => CallTable.DoAsync(tab, "peer.join", Literal.Map.Of(("invitation", InvitationUri.Write(invitation)), ("name", "notes")))])
-            Assert.Contains("'notes' is already the name of another object that has data", (await Assert.ThrowsAsync<HhsException>(taking)).Message, StringComparison.Ordinal);
+            Assert.Contains("'notes' is already the name of another object that has data",
+                (await Assert.ThrowsAsync<HhsException>(taking)).Message, StringComparison.Ordinal);
         Assert.Equal(written["id"], ((Literal.Map)await CreateAsync("log", "peer.named"))["id"]);
     }
 
