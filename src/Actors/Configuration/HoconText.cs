@@ -31,7 +31,7 @@ internal static class HoconText
             {
                 bool isSeparator = unit is ':' or '=' && !IsInWord(before);
                 if (isSeparator || QuotedAlone.Contains(unit))
-                    return $"line {line}: '{unit}' in a list: texts with signs stand in quotes, and a list ends with ']'";
+                    return $"line {line}: '{unit}' in a list: put values with special characters in quotes, and end the list with ']'";
             }
             if (unit == '}' && end == at && open.Count == 0 && text.AsSpan(at + 1).TrimStart() is [':' or '=', ..])
                 return $"line {line}: a '}}' that closes nothing";

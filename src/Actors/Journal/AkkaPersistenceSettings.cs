@@ -57,7 +57,7 @@ public sealed record AkkaPersistenceSettings
 
     private static bool IsOfName(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.';
 
-    private const string OfWhat = "it is to be of letters, digits, '-', '_' and '.', at most 100";
+    private const string OfWhat = "use 1 to 100 letters, digits, '-', '_' and '.'";
 
     /// <summary>Returns the reason why these settings cannot be used, or null if they are valid.</summary>
     internal string? Nonsense()

@@ -14,7 +14,7 @@ internal abstract class JournalPlugin
     {
         if (Type.GetType(Name, throwOnError: false) is { } type) return (JournalPlugin)Activator.CreateInstance(type)!;
         throw new ConfigurationException(
-            "hhs.journal.provider = akka-persistence: this program is without Hhs.Cluster, which has it. Add that package, or choose sqlite or postgresql");
+            "hhs.journal.provider = akka-persistence: this provider needs Hhs.Cluster, which is missing. Add that package, or choose sqlite or postgresql");
     }
 
     private const string Name = "Hhs.Cluster.Journal.AkkaPersistencePlugin, Hhs.Cluster";

@@ -79,7 +79,7 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
         }
         catch (CryptographicException failure)
         {
-            throw new IdentityFileException(string.Create(CultureInfo.InvariantCulture, $"to open the identity takes {MemoryKiB} KiB of free memory"), failure);
+            throw new IdentityFileException(string.Create(CultureInfo.InvariantCulture, $"opening the identity needs {MemoryKiB} KiB of free memory"), failure);
         }
         catch (PlatformNotSupportedException failure)
         {

@@ -99,7 +99,7 @@ internal static class JournalFaults
         JournalFault.DamagedRecord => "The record and those based on it are in quarantine; reopen the object, and peers supply them again.",
         JournalFault.ForeignSchema => "It belongs to another program and was left alone: give this node another data directory.",
         JournalFault.Full => "Free some space there.",
-        JournalFault.InputOutput => "If it was taken away, put it back; else check it, and the system's log. Nothing is stored until then.",
+        JournalFault.InputOutput => "If the disk was removed, put it back; otherwise check the disk and the system log. Nothing is stored until then.",
         JournalFault.Locked => "Stop the other process that uses it, or give this node another data directory.",
         JournalFault.NewerSchema => "Run the newer release again; an older one cannot read its stores.",
         JournalFault.NotADatabase => "Move the file away to start afresh (peers supply what they have), or restore a backup.",

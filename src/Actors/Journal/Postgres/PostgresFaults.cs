@@ -54,7 +54,8 @@ internal static partial class PostgresFaults
             _ => JournalFault.InputOutput,
         } : JournalFault.InputOutput;
         string detail = failure is PostgresException known ? $"{known.MessageText} (SQLSTATE {known.SqlState})" : failure.Message.TrimEnd('.');
-        if (failure.InnerException is AuthenticationException) detail += ": its certificate has to fit the host, and sslrootcert or ~/.postgresql/root.crt";
+        if (failure.InnerException is AuthenticationException)
+            detail += ": its certificate must match the host, and be trusted by sslrootcert or ~/.postgresql/root.crt";
         return Of(fault, store, detail, failure, fault == JournalFault.Full || MayPass(failure));
     }
 
@@ -68,7 +69,7 @@ internal static partial class PostgresFaults
     {
         JournalFault.Corrupt => "Look at the server's log; restore a backup into another schema, and let peers supply the rest.",
         JournalFault.DamagedRecord => "The record and those based on it are in quarantine; reopen the object, and peers supply them again.",
-        JournalFault.Fenced => "Nothing was stored; the object is opened anew.",
+        JournalFault.Fenced => "Nothing was stored; the object will be opened again.",
         JournalFault.ForeignSchema => "It was left alone: give this node another hhs.journal.postgresql.schema.",
         JournalFault.Full => "Free some space on the server; then it takes writes again.",
         JournalFault.InputOutput => "Check the server, the network and both logs.",

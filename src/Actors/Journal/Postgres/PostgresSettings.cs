@@ -33,7 +33,7 @@ public sealed partial record PostgresSettings
 
     /// <summary>Returns the error in the schema name, or null. This is checked even if another store is used.</summary>
     internal string? BadNames() =>
-        SchemaName().IsMatch(Schema) ? null : $"schema: '{Schema}' is no name of small letters, digits and underscores (at most 63, no digit first)";
+        SchemaName().IsMatch(Schema) ? null : $"schema: '{Schema}' must consist of lower-case letters, digits and underscores (at most 63, no digit first)";
 
     /// <summary>Returns the reason why these settings cannot be used, or null if they are valid.</summary>
     internal string? Nonsense()

@@ -114,7 +114,7 @@ internal static class SqliteBackup
             // The backup has a write-ahead log if it comes from a plain copy of a data folder.
             if (File.Exists(file + "-wal")) File.Copy(file + "-wal", draft + "-wal");
             if (WhyUnusable(draft, tell) is var (fault, why))
-                throw new JournalException(fault, $"{file} {why}: it was not put back, and the store is as it was");
+                throw new JournalException(fault, $"{file} {why}: it was not restored, and the store is as it was");
             Flush(draft);
             var report = Count(draft);
             check?.Invoke(draft);
@@ -141,8 +141,8 @@ internal static class SqliteBackup
             return SqliteLog.IsWhole(draft) ? null : (JournalFault.Corrupt, "is damaged");
         }
         catch (JournalException e) when (e.Fault is JournalFault.Corrupt) { return (e.Fault, "is damaged"); }
-        catch (JournalException e) when (e.Fault is JournalFault.ForeignSchema or JournalFault.NotADatabase) { return (e.Fault, "is no copy of a store"); }
-        catch (JournalException e) when (e.Fault is JournalFault.NewerSchema) { return (e.Fault, "is of a newer release"); }
+        catch (JournalException e) when (e.Fault is JournalFault.ForeignSchema or JournalFault.NotADatabase) { return (e.Fault, "is not a backup of a store"); }
+        catch (JournalException e) when (e.Fault is JournalFault.NewerSchema) { return (e.Fault, "is from a newer release"); }
     }
 
     // Sets aside a write-ahead log of another store, which SQLite would apply to this one.

@@ -38,7 +38,7 @@ internal static class SqliteBlockCode
             int at = Varint.Write(prev.Length, packed);
             at += Varint.Write(tags.Length, packed.AsSpan(at));
             if (!BrotliEncoder.TryCompress(all.AsSpan(0, prev.Length + tags.Length), packed.AsSpan(at), out int length, Quality, WindowBits))
-                throw new InvalidOperationException("a list grew beyond what compression can add to it");
+                throw new InvalidOperationException("the compressed lists of a block do not fit their buffer");
             return packed[..(at + length)];
         }
         finally

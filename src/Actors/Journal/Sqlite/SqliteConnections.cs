@@ -106,7 +106,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             reopened = new(path, SqliteOpenMode.ReadWrite, WriterCacheKibibytes);
             bool isComplete = hasAllEntries(reopened);
             reopened.EndRead();
-            if (!isComplete) throw _files.MissingError("another store is in its place, which lacks some of what was stored");
+            if (!isComplete) throw _files.MissingError("it was replaced by another store, which lacks some of the stored entries");
             Prepare(reopened, path, bytesMax);
             reopened.FoldLogAtClose();
         }

@@ -29,7 +29,7 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
                 CultureInfo.InvariantCulture,
                 $"{free >> 20} MiB of the store {connections.Path} are free. "
                     + $"To give them back, {(needed + FreeBytesMin) >> 20} MiB have to be free on the disk "
-                    + $"while it is opened; until then they are used for what is written"));
+                    + $"when the store is opened; until then they are reused for new data"));
             return;
         }
         if (all - free > LogAboveBytes)
@@ -46,8 +46,8 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         string path = connections.Path;
         long used = (Writer.Number("PRAGMA page_count") - Writer.Number("PRAGMA freelist_count")) * Writer.Number("PRAGMA page_size");
         if (JournalFaults.RoomBeside(path) < 2 * used)
-            throw JournalFaults.Of(JournalFault.Full, path, $"it has to be written anew, which needs {(2 * used >> 20) + 1} MiB on its disk");
-        if (used > LogAboveBytes) options.Tell?.Invoke("The store is written anew, once, to erase old copies of your recovery phrase");
+            throw JournalFaults.Of(JournalFault.Full, path, $"it must be rewritten, which needs {(2 * used >> 20) + 1} MiB on its disk");
+        if (used > LogAboveBytes) options.Tell?.Invoke("The store is being rewritten once, to erase old copies of your recovery phrase");
         Writer.EndRead();
         Writer.Execute("VACUUM");
         if (Writer.Number("PRAGMA wal_checkpoint(TRUNCATE)") != 0)

@@ -78,7 +78,7 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
             {
                 options.Tell?.Invoke(
                     $"The store {path} is on a network drive ({kind}). If another machine opens it at the same time, both damage it: "
-                    + "use it from one machine alone, or keep it on a disk of this one");
+                    + "use it from only one machine, or keep it on a local disk");
             }
             if (options.RefusesEmpty) EmptyStore.BeforeOpening(path);
             string? logSetAside = SqliteLog.SetAsideIfForeign(path);

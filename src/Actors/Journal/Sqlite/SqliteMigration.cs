@@ -27,7 +27,7 @@ internal sealed class SqliteMigration(SqliteConnections connections, SqliteCatal
                     if (sinceReport.Elapsed < options.TellEvery) continue;
                     options.Tell?.Invoke(string.Create(
                         CultureInfo.InvariantCulture,
-                        $"The store is of an older release and is being made smaller: {100 * (done + o.CompactedBelow) / total} %"));
+                        $"The store is from an older release and is being made smaller: {100 * (done + o.CompactedBelow) / total} %"));
                     sinceReport.Restart();
                     hasReported = true;
                 }

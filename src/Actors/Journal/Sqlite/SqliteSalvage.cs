@@ -28,7 +28,7 @@ namespace Hhs.Actors.Journal;
         using var old = new SqliteSession(damagedPath, SqliteOpenMode.ReadWrite, CacheKibibytes, salvage: true);
         old.Execute("PRAGMA query_only = 1");
         if (old.Number("PRAGMA application_id") != SqliteSchema.ApplicationId)
-            throw JournalFaults.Of(JournalFault.ForeignSchema, damagedPath, "a database that is no journal of ours");
+            throw JournalFaults.Of(JournalFault.ForeignSchema, damagedPath, "the database is not an Hhs store");
 
         var objects = ObjectsOf(old);
         bool hasBlocks = old.Number("PRAGMA user_version") >= SqliteSchema.BlocksSince;

@@ -54,9 +54,9 @@ internal static class SqliteSchema
     {
         long owner = session.Number("PRAGMA application_id"), found = session.Number("PRAGMA user_version");
         bool empty = session.Number("SELECT COUNT(*) FROM sqlite_master") == 0;
-        if (owner != ApplicationId && !(owner == 0 && empty)) throw JournalFaults.Of(JournalFault.ForeignSchema, path, "a database that is no journal of ours");
+        if (owner != ApplicationId && !(owner == 0 && empty)) throw JournalFaults.Of(JournalFault.ForeignSchema, path, "the database is not an Hhs store");
         if (found > Version) throw JournalFaults.Of(JournalFault.NewerSchema, path, $"schema version {found}, this release knows up to {Version}");
-        if (found < 0 || (found == 0) != empty) throw JournalFaults.Of(JournalFault.Corrupt, path, $"schema version {found} does not go with its tables");
+        if (found < 0 || (found == 0) != empty) throw JournalFaults.Of(JournalFault.Corrupt, path, $"schema version {found} does not match its tables");
         return (int)found;
     }
 

@@ -74,7 +74,7 @@ public sealed class SqliteAwayTests : IDisposable
         Directory.Move(Folder, Folder + "-right");
         Directory.Move(Folder + "-older", Folder);
 
-        Assert.Contains("lacks some of what was stored", Refused(_chain[11]).Message, StringComparison.Ordinal);
+        Assert.Contains("lacks some of the stored entries", Refused(_chain[11]).Message, StringComparison.Ordinal);
         Assert.Throws<JournalException>(() => ((ILookedAfter)_journal).Look(write: false));
         Directory.Move(Folder, Folder + "-older");
         Directory.Move(Folder + "-right", Folder);
