@@ -1,3 +1,5 @@
+using Hhs.Model.Json;
+using Hhs.Node.Control;
 using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
@@ -6,7 +8,7 @@ namespace Hhs.Node.Demo;
 /// <param name="stage">The stage.</param>
 /// <param name="seats">The number of seats, beside one that the theatre keeps.</param>
 /// <param name="seed">Decides which office sells which seats, and where the kill falls.</param>
-internal sealed partial class BoxOfficeDemo(DemoStage stage, int seats, int seed)
+internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
 {
     private readonly DemoNode _theatre = stage.Add("theatre");
     private readonly DemoNode[] _offices = [stage.Add("office 1"), stage.Add("office 2"), stage.Add("office 3")];
@@ -65,6 +67,22 @@ internal sealed partial class BoxOfficeDemo(DemoStage stage, int seats, int seed
         await AgreeAsync(All);
         await CopyStoreAsync();
         await All.CutOffAsync(All);
+    }
+
+    // A process that is gone has its whole store on disk, so this copy is as good as a stolen one.
+    private async Task CopyStoreAsync()
+    {
+        var office = _offices[0];
+        await office.BytesSentAsync();
+        await office.KillAsync();
+        stage.Screen.Typed(office.Name, $"cp -r {Path.GetFileName(office.Folder)} {Path.GetFileName(_oldStore.Folder)}");
+        foreach (string file in Directory.GetFiles(office.Folder, "*", SearchOption.AllDirectories).Except([ControlServer.PathIn(office.Folder)]))
+        {
+            string copy = Path.Combine(_oldStore.Folder, Path.GetRelativePath(office.Folder, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+        await office.StartAsync();
     }
 
     private Task SellOfflineAsync()
@@ -163,6 +181,60 @@ internal sealed partial class BoxOfficeDemo(DemoStage stage, int seats, int seed
         Must(_account.Entries.All(entry => entry.Final), "something is not final after the seal");
     }
 
+    // The first way to cheat: sales that claim to be older than the final ones.
+    private async Task BackdateAsync()
+    {
+        var wereFinal = _account.Entries.Select(entry => entry.ToJson()).ToList();
+        var ofOthers = _ledger.Sales.FindAll(sale => sale.Entry.IsLive && OfficeOf(sale) != _offices[0]);
+        var plain = ofOthers.FindAll(sale => !sale.TakesProgramme);
+        TicketSale[] victims = [.. (plain.Count > 0 ? plain : ofOthers).Take(BackdatedMax)];
+
+        // The copy has the first office's key, and its sales are the oldest. One key cannot be in two places.
+        await _offices[0].KillAsync();
+        await _oldStore.StartAsync();
+        var late = new List<string>();
+        foreach (var victim in victims) late.Add(await _oldStore.WriteAsync(Sale(victim.Seat, $"back-dated no. {late.Count + 1}")));
+        DemoNode[] present = [_theatre, .. _offices[1..], _oldStore];
+        await present.MeetAsync("house");
+        await AgreeAsync(present);
+        Must(_account.Entries.Take(wereFinal.Count).Select(entry => entry.ToJson()).SequenceEqual(wereFinal), "what was final has changed");
+
+        var unsealed = await _theatre.DoAsync($"show house {string.Join(' ', _headsBeforeSeal.Concat(late).Select(head => $"--at {head}"))}");
+        var ownersWithoutSeal = SpaceAccount.ValueOf(unsealed.Last, "seats")!.Value;
+        foreach (var (sale, victim) in late.Select(entry => SaleOf(entry)!).Zip(victims))
+        {
+            Must(sale.IsLost && sale.Entry.Winners.SequenceEqual([victim.Entry.Entry]), $"{sale.Owner} did not lose seat {sale.Seat} to {victim.Owner}");
+            Must(ownersWithoutSeal.Text(sale.Seat) == sale.Owner, "a back-dated sale would have lost without the seal too: it proves nothing");
+            stage.Say($"{sale.Owner} loses seat {sale.Seat} to {victim.Owner}, whose sale is final. Without the seal, the back-dated sale wins.");
+        }
+
+        await _oldStore.BytesSentAsync();
+        await _oldStore.KillAsync();
+        await _offices[0].StartAsync();
+        await All.MeetAsync("house");
+        await AgreeAsync(All);
+    }
+
+    // The second way to cheat: a sale that is concurrent with the revocation of its permission.
+    private async Task RevokeAsync()
+    {
+        var office = _offices[^1];
+        await All.CutOffAsync([office]);
+        string sale = await office.WriteAsync(Sale(LastSeat, $"{office.Name}, without right"));
+        string revocation = await _theatre.WriteAsync($"revoke house {office.KeyId} sell");
+        await All.MeetAsync("house");
+        await AgreeAsync(All);
+        var told = (await office.DoAsync($"explain house {sale}")).Last;
+        bool lacksPermission = told.Text("fate") == "pending" && told.Text("why").Contains("sell", StringComparison.Ordinal);
+        Must(lacksPermission && told.Texts("winners").SequenceEqual([revocation]), $"the sale concurrent with the revocation is {told}");
+
+        stage.Say("That sale is rolled back, and the revocation is named as the winner. The office is refused now, and the theatre takes the seat.");
+        Must((await office.TryWriteAsync(Sale(LastSeat, $"{office.Name}, again"))).Refusal is not null, $"{office.Name} sells without the permission");
+        await _theatre.WriteAsync(Sale(LastSeat, _theatre.Name));
+        await SealAsync();
+        Must(_ledger.Owners.GetValueOrDefault(LastSeat) == _theatre.Name, "the last seat is not the theatre's");
+    }
+
     private async Task CheckAsync()
     {
         var totals = await Task.WhenAll(All.Select((node, i) => _account.PastTotalsAsync(node, "house", "stock", new Random(seed + i))));
@@ -192,4 +264,69 @@ internal sealed partial class BoxOfficeDemo(DemoStage stage, int seats, int seed
         _problems.Add(otherwise);
         stage.Say($"WRONG: {otherwise}");
     }
+
+    // Prints the tables and the JSON of the result, and returns the exit code.
+    private int End()
+    {
+        Tally[] offices = [.. _offices.Select(TallyOf)];
+        stage.Table(["lost", "seat", "to", "then"], _losses.Select(Row));
+        stage.Table(["office", "sold offline", "lost", "lost to", "no programme", "retried", "moved", "given up", "sold in the end"], offices.Select(Row));
+        stage.ShowPhases();
+
+        string accountHash = CanonicalJson.Hash(_account.Text).ToString();
+        int entries = _account.Entries.Count;
+        string verdict = _problems.Count > 0
+            ? string.Join("; ", _problems)
+            : $"every seat has one owner, no programme was sold twice in any of {_versions} versions, "
+                + $"and all nodes say the same of {entries} entries ({accountHash[..8]}...)";
+        var losses = _losses.Select(loss => new { loss.Sale.Owner, loss.Sale.Seat, to = loss.To?.Owner, loss.Then });
+        var figures = new { problems = _problems, seed, entries, accountHash, versions = _versions, offices, losses, stage.Phases };
+        return stage.End(_problems.Count == 0, verdict, figures);
+    }
+
+    private Tally TallyOf(DemoNode office)
+    {
+        var lost = LossesOf(office);
+        return new(
+            office.Name,
+            SalesEach,
+            LostTo: lost.Where(loss => loss.To is not null).CountBy(loss => OfficeOf(loss.To!).Name).ToDictionary(),
+            WithoutProgramme: lost.Count(loss => loss.To is null),
+            Retried: lost.Count(loss => loss.IsRetried),
+            Moved: lost.Count(loss => loss.NewSeat is not null),
+            GivenUp: lost.Count(loss => loss is { IsRetried: false, NewSeat: null }),
+            AtLast: _ledger.Sales.Count(sale => OfficeOf(sale) == office && !sale.IsLost));
+    }
+
+    private static string[] Row(Loss loss) =>
+        [loss.Sale.Owner, loss.Sale.Seat, loss.To?.Owner ?? $"the {loss.Sale.Entry.WinnerCount} who took the programmes", loss.Then];
+
+    private static string[] Row(Tally office) =>
+    [
+        office.Name, $"{office.Sold}", $"{office.LostTo.Values.Sum() + office.WithoutProgramme}",
+        string.Join(", ", office.LostTo.Select(to => $"{to.Key}: {to.Value}")),
+        $"{office.WithoutProgramme}", $"{office.Retried}", $"{office.Moved}", $"{office.GivenUp}", $"{office.AtLast}",
+    ];
+
+    /// <summary>A sale that was rolled back when the offices met. <paramref name="To"/> got the seat; it is null if the programmes had run out.</summary>
+    private sealed record Loss(DemoNode Office, TicketSale Sale, TicketSale? To)
+    {
+        public bool IsRetried { get; set; }
+
+        /// <summary>The seat that is sold instead.</summary>
+        public string? NewSeat { get; set; }
+
+        public string Then => (IsRetried, NewSeat) switch
+        {
+            (true, _) => "tried again, done",
+            (_, null) => "given up",
+            _ => $"moved to seat {NewSeat}",
+        };
+    }
+
+    /// <summary>Totals of an office. <paramref name="AtLast"/> counts its sales that are committed in the end.</summary>
+    private sealed record Tally(string Name, int Sold, Dictionary<string, int> LostTo, int WithoutProgramme, int Retried, int Moved, int GivenUp, int AtLast);
+
+    private const int BackdatedMax = 3;
+    private const string LastSeat = "the box";
 }

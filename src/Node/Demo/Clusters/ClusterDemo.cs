@@ -7,13 +7,14 @@ using Hhs.Node.Demo.Nodes;
 namespace Hhs.Node.Demo.Clusters;
 
 /// <summary><c>hhs demo --scenario cluster</c>: three nodes on one database act as one peer. Under load, one is killed and one leaves.</summary>
-internal sealed partial class ClusterDemo
+internal sealed class ClusterDemo
 {
     private readonly DemoStage _stage;
     private readonly IJournal _database;
     private readonly DemoNode[] _nodes, _peers;
     private readonly Dictionary<DemoNode, NodePlace> _places;
     private readonly ClusterLoad _load;
+    private readonly ClusterReport _report;
     private readonly string[] _ids;
     private readonly int _seed;
     private ClusterPicture? _picture;
@@ -29,6 +30,7 @@ internal sealed partial class ClusterDemo
         // Each peer knows two of the nodes.
         _peers = [stage.Add("peer 1", $"{DemoNode.Serve} {Peer(0)} {Peer(1)}"), stage.Add("peer 2", $"{DemoNode.Serve} {Peer(1)} {Peer(2)}")];
         _load = new(_nodes);
+        _report = new(stage, _nodes, _places, objects, seed);
 
         string Peer(int node) => $"--peer {key}@ws://127.0.0.1:{places[node].PeerPort}";
     }
@@ -44,7 +46,7 @@ internal sealed partial class ClusterDemo
         try
         {
             await stage.Screen.ShowUntilAsync(demo.PlayAsync(), ["node", "objects"], demo.Progress, lineEverySeconds: 3);
-            return demo.End();
+            return demo._report.Print(demo._peers, demo._load);
         }
         finally
         {
@@ -63,6 +65,9 @@ internal sealed partial class ClusterDemo
             throw new CommandException(ExitCode.Store, $"the throw-away PostgreSQL server: {failure.Message}");
         }
     }
+
+    private IEnumerable<string[]> Progress() =>
+        _nodes.Select(node => (string[])[node.Name, node.IsRunning ? _report.ObjectsAt(node, _picture) : "-"]);
 
     private async Task PlayAsync()
     {
@@ -110,7 +115,7 @@ internal sealed partial class ClusterDemo
         string[] had = await HadAsync(victim);
         var clock = Stopwatch.StartNew();
         await victim.KillAsync();
-        _moves.Add(new("kill", victim.Name, await _load.TimeMovesAsync(had, _ => true, clock)));
+        _report.Moves.Add(new("kill", victim.Name, await _load.TimeMovesAsync(had, _ => true, clock)));
         await PlacedAsync($"after {victim.Name} was killed", _nodes.Length - 1);
     }
 
@@ -125,10 +130,10 @@ internal sealed partial class ClusterDemo
         var took = await _load.TimeMovesAsync(had, elsewhere.ContainsKey, clock);
         await moved.CancelAsync();
         await looking;
-        _moves.Add(new("drain", leaver.Name, took, await leaving));
+        _report.Moves.Add(new("drain", leaver.Name, took, await leaving));
         await PlacedAsync($"after {leaver.Name} had left", _nodes.Length - 1);
 
-        async Task<NodeExit> LeaveAsync()
+        async Task<ClusterReport.NodeExit> LeaveAsync()
         {
             var (code, errors) = await leaver.TerminateAsync();
             return new(code, errors, clock.Elapsed);
@@ -151,7 +156,7 @@ internal sealed partial class ClusterDemo
         await File.AppendAllTextAsync(node.ConfigFile!, $"\nhhs.cluster.seeds = [{string.Join(", ", seeds)}]\n");
         await node.StartAsync();
         await PlacedAsync($"{node.Name} is back", _nodes.Length, isBalanced: true);
-        _returns.Add((node.Name, clock.Elapsed));
+        _report.Returns.Add((node.Name, clock.Elapsed));
     }
 
     // With all writes of the peers in the database, a peer that has as many entries has the same ones.
@@ -165,11 +170,11 @@ internal sealed partial class ClusterDemo
 
     private async Task CheckAsync()
     {
-        _logs = ReadLogs();
-        foreach (var (id, log) in _logs.Logs)
+        _report.Logs = ReadLogs();
+        foreach (var (id, log) in _report.Logs.Logs)
         {
             var shown = await Task.WhenAll(_peers.Select(async peer => (await peer.DoAsync($"show {id}")).Last));
-            if (shown.Any(one => one.Number("entries") != log.Entries || !log.Heads.SetEquals(one.Texts("frontier")))) _differing++;
+            if (shown.Any(one => one.Number("entries") != log.Entries || !log.Heads.SetEquals(one.Texts("frontier")))) _report.Differing++;
         }
     }
 
@@ -184,7 +189,7 @@ internal sealed partial class ClusterDemo
     // Waits until so many nodes have all objects between them, and notes how many each has.
     private async Task PlacedAsync(string when, int nodes, bool isBalanced = false)
     {
-        _placements.Add((when, await UntilAsync(IsPlaced, $"{nodes} nodes did not share {_ids.Length} objects evenly")));
+        _report.Placements.Add((when, await UntilAsync(IsPlaced, $"{nodes} nodes did not share {_ids.Length} objects evenly")));
 
         bool IsPlaced(ClusterPicture now)
         {
