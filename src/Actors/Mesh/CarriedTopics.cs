@@ -3,13 +3,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>All topics that a node takes part in, those that are open to everyone apart from the others.</summary>
+/// <summary>Immutable set of all topics that a node syncs, split into unrestricted and restricted topics.</summary>
 /// <remarks>
-/// The two are kept apart for the sake of time: a session looks a topic up among those of everyone and among the few others that are open to
-/// its peer. So it never meets one that is forbidden, and looking for that takes as long as looking for one that is not here.
+/// The split prevents a timing side channel. A session searches only the unrestricted topics and the few restricted topics that its peer
+/// may sync. So the lookup of a forbidden topic takes as long as the lookup of a topic that this node does not have.
 /// </remarks>
-/// <param name="ToEveryone">Those that are open to whoever asks.</param>
-/// <param name="ToSome">Those that are open to some keys, or to nobody.</param>
+/// <param name="ToEveryone">The topics that any peer may sync.</param>
+/// <param name="ToSome">The topics that only certain keys may sync, or that no peer may sync.</param>
 internal sealed record CarriedTopics(ImmutableDictionary<string, CarriedTopic> ToEveryone, ImmutableDictionary<string, CarriedTopic> ToSome)
 {
     private static readonly ImmutableDictionary<string, CarriedTopic> Empty = ImmutableDictionary.Create<string, CarriedTopic>(StringComparer.Ordinal);
@@ -25,7 +25,7 @@ internal sealed record CarriedTopics(ImmutableDictionary<string, CarriedTopic> T
     public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried) =>
         ToEveryone.TryGetValue(topic, out carried) || ToSome.TryGetValue(topic, out carried);
 
-    /// <summary>With these topics as they are now; null for one that is not carried any more.</summary>
+    /// <summary>Returns a copy with the changes applied. A null value removes the topic.</summary>
     public CarriedTopics With(IEnumerable<(string Topic, CarriedTopic? Now)> changes)
     {
         var (toEveryone, toSome) = (ToEveryone.ToBuilder(), ToSome.ToBuilder());

@@ -18,7 +18,11 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Listens, carries out what its <see cref="Dialler"/> decides, and knows which topics are carried and to whom each is open.</summary>
+/// <summary>Connection manager of a node. Listens, dials peers, and starts one session actor for each connection.</summary>
+/// <remarks>
+/// The <see cref="Dialler"/> decides when to dial and which connections to close.
+/// The mesh also tracks the topics that the node syncs and the keys that may sync each topic, and sends every change to its sessions.
+/// </remarks>
 [EditorBrowsable(Never)] public sealed class MeshActor : HandlerActor, IWithTimers
 {
     private readonly MeshSetup _setup;
@@ -40,10 +44,10 @@ namespace Hhs.Actors.Mesh;
     private long _sessionNumber, _topicNumber, _admissions;
     private int _inbound;
 
-    /// <summary>Props of a node's mesh.</summary>
+    /// <summary>Returns the props that start a node's mesh.</summary>
     public static Props Props(MeshSetup setup) => Akka.Actor.Props.Create(() => new MeshActor(setup));
 
-    /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
+    /// <summary>Creates the actor. Start it through <see cref="Props"/> instead of calling this constructor.</summary>
     public MeshActor(MeshSetup setup)
     {
         ActorNote.Begin(Context, "listens, dials, pools connections, knows what is carried");
@@ -82,13 +86,13 @@ namespace Hhs.Actors.Mesh;
         Receive<MeshProtocol.CloseTopic>(close =>
         {
             bool isStillItsChannel = _channels.TryGetValue(close.Topic.ToString(), out var channel) && channel.Actor.Equals(close.Channel);
-            if (!isStillItsChannel) return;   // a successor has it
+            if (!isStillItsChannel) return;   // Another channel has taken over the topic.
             _channels.Remove(close.Topic.ToString());
             Update(close.Topic);
         });
         Receive<MeshProtocol.SetPolicy>(set =>
         {
-            if (set.Policy == TopicPolicy.Everyone) _policies.Remove(set.Topic.ToString());   // the default: nothing to remember
+            if (set.Policy == TopicPolicy.Everyone) _policies.Remove(set.Topic.ToString());   // The default policy needs no entry.
             else _policies[set.Topic.ToString()] = set.Policy;
             Update(set.Topic);
         });
@@ -134,7 +138,8 @@ namespace Hhs.Actors.Mesh;
         });
         Receive<VisitProtocol.Look>(look =>
         {
-            // The oldest, so that each look goes to the same one. If it is busy or ending, the next look tells more.
+            // Use the oldest session, so that every poll reaches the same session.
+            // If that session does not reply in time, return an empty state: the caller polls again.
             if (With(look.Peer).MinBy(session => session.Admission) is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
             else AskAsync(oldest.Actor, look, new VisitProtocol.Seen(new Visit())).PipeTo(Sender);
         });
@@ -144,16 +149,19 @@ namespace Hhs.Actors.Mesh;
         });
     }
 
-    /// <summary>Listen there. Answered by <see cref="Listening"/>, or by a <see cref="Status.Failure"/> with a <see cref="TransportException"/>.</summary>
+    /// <summary>
+    /// Asks the mesh to listen on an address. The reply is <see cref="Listening"/>, or a <see cref="Status.Failure"/> with a
+    /// <see cref="TransportException"/>.
+    /// </summary>
     internal sealed record Listen(Uri Address);
 
-    /// <summary>Connections are accepted there.</summary>
+    /// <summary>Reply to <see cref="Listen"/>: the mesh accepts connections on this address.</summary>
     internal sealed record Listening(Uri Address);
 
-    /// <summary>Somebody has connected: at a listener, or through a relay.</summary>
+    /// <summary>Reports an inbound connection, either from a listener or through a blind relay.</summary>
     internal sealed record Accepted(IFrameConnection Connection, bool IsThroughDoor = false);
 
-    /// <summary>To sessions: these topics have presence now, one of them only just, or no more.</summary>
+    /// <summary>Sends the sessions all topics that use presence, and names the topic that was just added or removed.</summary>
     internal sealed record RoomsChanged(ImmutableHashSet<string> Rooms, string Changed);
 
     private sealed record DialTick;
@@ -167,7 +175,7 @@ namespace Hhs.Actors.Mesh;
         public IActorRef Actor => actor;
         public bool IsInbound => isInbound;
         public MeshProtocol.PeerInfo? Info { get; set; }
-        public long? Admission { get; set; }   // its number; null where the peer does not know attachments
+        public long? Admission { get; set; }   // The position in the order of admission. Null if the peer does not support attachments.
         public Dictionary<ContentHash, MeshProtocol.RefusedObject> NoRoomFor { get; } = [];
     }
 
@@ -187,11 +195,12 @@ namespace Hhs.Actors.Mesh;
     {
         _stopping.Cancel();
         _network.Dispose();
-        // The one place that waits: whoever has seen the node stop may listen on its ports again.
+        // Block until the listeners have closed, so that the ports can be reused as soon as the node has stopped.
         _listeners.Close(ListenersStop);
     }
 
-    // A session that dies of our own bug takes its connection with it, and nobody else's. Presence goes on: nobody would tell it again what it knows.
+    // A session that throws is stopped, which closes only its own connection.
+    // The presence actor resumes instead, because nothing would send it its state again.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
@@ -220,14 +229,15 @@ namespace Hhs.Actors.Mesh;
             case DialEffect.Offer(var id, { } topics): _sessions[id].Actor.Tell(new MeshProtocol.Offer(topics)); break;
             case DialEffect.Probe(var id): _sessions[id].Actor.Tell(new MeshProtocol.Probe()); break;
             case DialEffect.Reachable(var key): _watcher.Tell(new MeshProtocol.Unblocked(key)); break;
-            case DialEffect.Trouble when _topics.Count == 0: break;   // nothing is missed yet, and the first topic has all dialled again
+            // Without topics the failure does no harm, and opening the first topic redials all peers.
+            case DialEffect.Trouble when _topics.Count == 0: break;
             case DialEffect.Trouble(var where, var why, var detail, var isRefusedHere):
                 Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(PeerAddress.Of(where), why, detail) { IsRefusedHere = isRefusedHere });
                 break;
             case DialEffect.Unreached(var where, var topic):
                 _watcher.Tell(new MeshProtocol.ConnectFailed(ContentHash.Parse(topic), new(where.KeyId, where.Endpoint.OriginalString)));
                 break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
@@ -255,7 +265,7 @@ namespace Hhs.Actors.Mesh;
             failure: why => new Status.Failure((why as AggregateException)?.InnerException ?? why));
     }
 
-    // Channel, policy and whether it sleeps are told in any order; what sessions see is the three together.
+    // A topic's channel, policy and dormant flag arrive in any order. This method combines the three and sends the result to the sessions.
     private void Update(params IReadOnlyList<ContentHash> ids)
     {
         bool none = _topics.Count == 0, isOffered = false;
@@ -353,7 +363,7 @@ namespace Hhs.Actors.Mesh;
             Journal = _setup.Journal,
             IsThroughDoor = isThroughDoor,
         };
-        // Users are not introduced to each other, and get nothing of discovery or of a relay.
+        // Logged-in users are not introduced to each other, and take no part in discovery or in relay hosting.
         if (connection is ILoginConnection)
             setup = setup with { Watcher = ActorRefs.Nobody, Relay = null, TakesIntroductions = false, Rank = CopyRank.Listening };
         _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
@@ -362,7 +372,8 @@ namespace Hhs.Actors.Mesh;
     private void OnAdmit(MeshProtocol.Admit admit)
     {
         if (!_sessions.TryGetValue(SenderId, out var session)) return;
-        session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);   // until it is closed
+        // The info is cleared if the dialler closes the session.
+        session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);
         session.Admission = admit.TakesAttachments ? ++_admissions : null;
         _dialler.Identified(SenderId, admit.KeyId, admit.Instance, admit.IsThroughDoor, Now);
     }
@@ -423,26 +434,26 @@ namespace Hhs.Actors.Mesh;
     private static readonly TimeSpan SessionsAnswerWithin = TimeSpan.FromSeconds(5);
 }
 
-/// <summary>Parts and settings of a mesh.</summary>
-/// <param name="Handshake">Our identity and key agreements.</param>
-/// <param name="Random">Randomness for handshakes and jitter.</param>
-/// <param name="Transports">Transports by address scheme.</param>
-/// <param name="Settings">Bounds and paces.</param>
+/// <summary>Dependencies and settings of a <see cref="MeshActor"/>.</summary>
+/// <param name="Handshake">This node's identity and key agreement algorithms.</param>
+/// <param name="Random">The source of randomness for handshakes and jitter.</param>
+/// <param name="Transports">The transports, by address scheme.</param>
+/// <param name="Settings">The limits and intervals of sessions and dialling.</param>
 [EditorBrowsable(Never)]
 public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, MeshSettings Settings)
 {
-    /// <summary>Whether peers are told that this node takes introductions.</summary>
+    /// <summary>Whether this node advertises support for introductions (peer exchange) to its peers.</summary>
     internal bool TakesIntroductions { get; init; }
 
-    /// <summary>Whether peers are told that this node takes presence.</summary>
+    /// <summary>Whether this node advertises support for presence to its peers.</summary>
     internal bool TakesPresence { get; init; }
 
-    /// <summary>Rank of this node's copies of attachments, which peers are told.</summary>
+    /// <summary>The rank of this node's copies of attachments, which the node advertises to its peers.</summary>
     internal CopyRank Rank { get; init; }
 
-    /// <summary>Told of peers that may have attachments.</summary>
+    /// <summary>The events that sessions raise when a peer may have attachments or asks for an attachment.</summary>
     internal PeerJoins Joins { get; init; } = new();
 
-    /// <summary>The store, which says which objects name an attachment; null where there is none.</summary>
+    /// <summary>The store, which is used to find the objects that refer to an attachment. Null if there is no store.</summary>
     internal IJournal? Journal { get; init; }
 }

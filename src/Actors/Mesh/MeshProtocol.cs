@@ -10,251 +10,259 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Messages to and from the mesh, and between sessions and the channels of topics.</summary>
+/// <summary>Messages to and from the mesh, which manages a node's connections.</summary>
+/// <remarks>The internal messages also connect sessions and channels. A channel is the actor that handles the messages of one topic.</remarks>
 public static class MeshProtocol
 {
-    /// <summary>Keep a connection to this peer, redialling with back-off, and offer it every topic that is open to it.</summary>
+    /// <summary>Asks the mesh to stay connected to a peer, to redial with back-off, and to offer the peer every topic that it may sync.</summary>
     public sealed record AddPeer(PeerAddress Address);
 
-    /// <summary>Talk to this key no more: its sessions are closed, it is not dialled, and what it dials is closed.</summary>
+    /// <summary>Blocks a key. The mesh closes the key's sessions, stops dialling it, and closes its inbound connections.</summary>
     public sealed record Block(KeyId KeyId);
 
-    /// <summary>Talk to this key again.</summary>
+    /// <summary>Unblocks a key, so that connections to and from it are allowed again.</summary>
     public sealed record Unblock(KeyId KeyId);
 
-    /// <summary>Who is connected. Answered by <see cref="Peers"/>.</summary>
+    /// <summary>Asks for the connected peers. The reply is <see cref="Peers"/>.</summary>
     public sealed record GetPeers
     {
         /// <summary>The only instance.</summary>
         public static readonly GetPeers Instance = new();
     }
 
-    /// <summary>The open sessions, the addresses listened on, and who is blocked.</summary>
+    /// <summary>Reply to <see cref="GetPeers"/>: the open sessions, the listening addresses and the blocked keys.</summary>
     public sealed record Peers(IReadOnlyList<PeerInfo> Sessions, IReadOnlyList<Uri> Listening, IReadOnlyList<KeyId> Blocked);
 
-    /// <summary>One open session.</summary>
-    /// <param name="Session">Its name.</param>
-    /// <param name="KeyId">Who is at the other end.</param>
-    /// <param name="Kind">What software the peer may be.</param>
-    /// <param name="Remote">Its address, for a log.</param>
-    /// <param name="Inbound">Whether the peer dialled.</param>
-    /// <param name="RoundTrip">The last round trip measured; null before the first, and for the original.</param>
+    /// <summary>Description of one open session with a peer.</summary>
+    /// <param name="Session">The name of the session.</param>
+    /// <param name="KeyId">The peer's key id.</param>
+    /// <param name="Kind">The implementation that the peer appears to run.</param>
+    /// <param name="Remote">The peer's network address, for logs.</param>
+    /// <param name="Inbound">True if the peer opened the connection.</param>
+    /// <param name="RoundTrip">The latest round-trip time. Null before the first measurement, and for peers that run the TypeScript version.</param>
     public sealed record PeerInfo(string Session, KeyId KeyId, PeerKind Kind, string Remote, bool Inbound, TimeSpan? RoundTrip)
     {
-        /// <summary>What the peer cannot take, such as entries that need a newer release; null for nothing.</summary>
+        /// <summary>Describes data that the peer cannot accept, such as entries that need a newer release. Null if there is no such problem.</summary>
         public string? Note { get; init; }
 
-        /// <summary>Objects for which the peer, a relay, has no room. It does not get their changes.</summary>
+        /// <summary>The objects that the peer, a relay, has refused because it reached a limit. The relay does not receive their changes.</summary>
         public IReadOnlyList<RefusedObject> NoRoomFor { get; init; } = [];
     }
 
-    /// <summary>An object that a relay does not host, and the limit that the relay has reached.</summary>
+    /// <summary>An object that a relay refuses to host, and the limit that the relay has reached.</summary>
     public sealed record RefusedObject(ContentHash Id, RelayLimit Limit);
 
-    /// <summary>Published on the event stream when a relay says that it has no room for an object. The relay is asked again later.</summary>
+    /// <summary>Published on the event stream when a relay reports that it has no capacity for an object. The node asks the relay again later.</summary>
     public sealed record RelayFull(KeyId Relay, RefusedObject Refused);
 
-    /// <summary>Published on the event stream when a peer that we dial could not be reached or was turned away; it is dialled again later.</summary>
-    /// <param name="Address">The peer.</param>
+    /// <summary>Published on the event stream when an outbound connection fails or is rejected. The node dials the peer again later.</summary>
+    /// <param name="Address">The peer's address.</param>
     /// <param name="Why">
-    /// Why, such as <see cref="RejectCode.Declined"/> when it has nothing that we have or want. Null when it could not be reached, or hung up itself.
+    /// The reason for the rejection, such as <see cref="RejectCode.Declined"/> if the peer has no object in common with this node.
+    /// Null if the peer was unreachable or closed the connection itself.
     /// </param>
-    /// <param name="Detail">The reason, for a person.</param>
+    /// <param name="Detail">The reason as human-readable text.</param>
     public sealed record PeerFailed(PeerAddress Address, Reject? Why, string Detail)
     {
-        /// <summary>Whether this node has refused the peer, as blocked or as itself. That says nothing of what the peer has.</summary>
+        /// <summary>
+        /// True if this node refused the peer, because the peer is blocked or is this node itself. The failure then reveals nothing about the peer's objects.
+        /// </summary>
         internal bool IsRefusedHere { get; init; }
     }
 
-    // channels and owners of topics -> mesh
+    // From channels and owners of topics to the mesh
 
-    /// <summary>This channel carries the topic from now on: peers that have or want it are to be joined to it.</summary>
+    /// <summary>Registers the channel that handles a topic from now on. Sessions connect that channel to the peers that have or want the topic.</summary>
     internal sealed record OpenTopic(ContentHash Topic, IActorRef Channel)
     {
         /// <summary>See <see cref="CarriedTopic.IsQuiet"/>.</summary>
         public bool IsQuiet { get; init; }
     }
 
-    /// <summary>The same for many topics at once. Peers are asked for them in this order.</summary>
+    /// <summary>Registers one channel for many topics at once. Peers are asked for the topics in the given order.</summary>
     internal sealed record OpenTopics(IReadOnlyList<ContentHash> Topics, IActorRef Channel)
     {
-        /// <summary>Has those of them that are quiet.</summary>
+        /// <summary>A set that contains the quiet topics among them: see <see cref="CarriedTopic.IsQuiet"/>. Null if no topic is quiet.</summary>
         public IReadOnlySet<ContentHash>? Quiet { get; init; }
     }
 
-    /// <summary>The topic is not carried any more.</summary>
+    /// <summary>Stops syncing a topic, unless another channel has taken it over.</summary>
     internal sealed record CloseTopic(ContentHash Topic, IActorRef Channel);
 
-    /// <summary>Open the topic to these keys only, now or when it is carried.</summary>
+    /// <summary>Sets the keys that may sync a topic. The topic does not have to be open yet.</summary>
     internal sealed record SetPolicy(ContentHash Topic, TopicPolicy Policy);
 
-    /// <summary>Whether the topic is open to nobody at present, whatever its policy.</summary>
+    /// <summary>Hides a topic from all peers regardless of its policy, or makes it visible again.</summary>
     internal sealed record SetDormant(ContentHash Topic, bool Dormant);
 
-    // relay -> mesh
+    // Between the relay, the mesh and sessions
 
-    /// <summary>Sessions are to ask this relay for topics that are not here.</summary>
+    /// <summary>Sets the relay that new sessions ask when a peer requests a topic that this node does not have.</summary>
     internal sealed record SetRelay(RelayAccess Access);
 
-    /// <summary>From a session to the relay: its peer asks for a topic that is not here.</summary>
-    /// <remarks>Answered by <see cref="RelayDone"/>, at once or when the topic has been fetched.</remarks>
+    /// <summary>Sent by a session to the relay when its peer requests a topic that this node does not have.</summary>
+    /// <remarks>The reply is <see cref="RelayDone"/>, either immediately or after the object has been fetched.</remarks>
     internal sealed record AskRelay(ContentHash Id, KeyId Key);
 
-    /// <summary>From the relay to a session: the topic is here now, or it will not be.</summary>
+    /// <summary>Reply to <see cref="AskRelay"/>: the topic is now available, or the relay will not host it.</summary>
     internal sealed record RelayDone(string Topic, RelayLimit? Limit = null);
 
-    /// <summary>Find out soon whether the connections to this key still work: it was heard of somewhere else.</summary>
+    /// <summary>Asks the mesh to check that the connections to a key still work, because the peer was seen at another address.</summary>
     internal sealed record ProbePeer(KeyId KeyId);
 
-    // discovery -> mesh, and back
+    // Between discovery and the mesh
 
-    /// <summary>The sender is to be told what becomes of topics: those carried now, and each change.</summary>
+    /// <summary>Subscribes the sender to topic events: first the topics that are open now, then each change. Replaces any earlier subscriber.</summary>
     internal sealed record Watch;
 
     internal sealed record TopicsOpened(IReadOnlyList<ContentHash> Topics);
 
     internal sealed record TopicClosed(ContentHash Topic);
 
-    /// <summary>Ask the candidate for the topic: over a connection that is there, else over a new one.</summary>
-    /// <param name="Topic">The topic.</param>
-    /// <param name="Candidate">Whom.</param>
-    /// <param name="Fresh">Whether a connection to another address of the key will not do: it was asked before.</param>
+    /// <summary>Asks a candidate peer for a topic, over an existing connection if there is one, or else over a new connection.</summary>
+    /// <param name="Topic">The topic to ask for.</param>
+    /// <param name="Candidate">The key and address of the peer.</param>
+    /// <param name="Fresh">True if a connection to another address of the same key must not be reused, such as after a failed attempt.</param>
     internal sealed record Connect(ContentHash Topic, SwarmCandidate Candidate, bool Fresh)
     {
-        /// <summary>Whether nobody need be told when it comes to nothing: the address is hearsay.</summary>
+        /// <summary>True if a failure need not be reported, because the address came from another peer and is unverified.</summary>
         public bool IsQuiet { get; init; }
     }
 
-    /// <summary>The topic is not to be carried over this connection any more.</summary>
+    /// <summary>Stops syncing a topic over one connection.</summary>
     internal sealed record LeaveTopic(ContentHash Topic, PeerId Peer);
 
     internal sealed record ConnectFailed(ContentHash Topic, SwarmCandidate Candidate);
 
-    /// <summary>What kept us from a key is over: it was blocked, or this machine was somewhere else.</summary>
+    /// <summary>Reports that a key may be reachable again, because it was unblocked or this machine's network has changed.</summary>
     internal sealed record Unblocked(KeyId KeyId);
 
-    /// <summary>Ask all who are connected for the topic. Tells each that we have or want it.</summary>
+    /// <summary>Asks all connected peers for a topic. This reveals to each peer that this node has or wants the topic.</summary>
     internal sealed record OfferToPool(ContentHash Topic);
 
-    // session -> discovery
+    // Between sessions and discovery
 
     internal sealed record TopicJoined(string Topic, PeerId Peer, KeyId KeyId)
     {
-        /// <summary>Where the peer was dialled; null if it has dialled.</summary>
+        /// <summary>The address at which this node dialled the peer. Null for an inbound connection.</summary>
         public string? Dialled { get; init; }
 
-        /// <summary>Whether a relay passes on what is said.</summary>
+        /// <summary>True if the connection runs through a blind relay.</summary>
         public bool IsThroughDoor { get; init; }
 
-        /// <summary>Whether both ends take introductions.</summary>
+        /// <summary>True if both ends support introductions (peer exchange).</summary>
         public bool TakesIntroductions { get; init; }
     }
 
     internal sealed record TopicLeft(string Topic, PeerId Peer)
     {
-        /// <summary>Whether the topic has turned out to be quiet, so that its members are to be forgotten.</summary>
+        /// <summary>True if the topic turned out to belong to an attachment. Discovery must then forget the topic's peers.</summary>
         public bool IsQuiet { get; init; }
     }
 
     internal sealed record TopicDeclined(string Topic, KeyId KeyId);
 
-    /// <summary>The peer has introduced somebody.</summary>
+    /// <summary>Reports that the peer has sent an introduction, which names another peer.</summary>
     internal sealed record Introduced(PeerId Peer, Introduction Whom);
 
-    /// <summary>To a session: introduce somebody to the peer, if that takes introductions.</summary>
+    /// <summary>Asks a session to send an introduction to its peer, if the peer supports introductions.</summary>
     internal sealed record Introduce(Introduction Whom);
 
-    // session -> channel
+    // From a session to a channel
 
-    /// <summary>The session's peer takes part in the topic.</summary>
+    /// <summary>Reports that the session's peer has started to sync the topic.</summary>
     /// <param name="Topic">The topic.</param>
-    /// <param name="Peer">The session's name.</param>
-    /// <param name="KeyId">Who is at its other end.</param>
-    /// <param name="Kind">What software the peer may be.</param>
-    /// <param name="Session">Where messages to the peer go.</param>
-    /// <param name="Before">The channel that carried the topic until now, and may have messages to hand over. Null for a new peer.</param>
-    /// <param name="Hub">Where messages to it and to others go instead, together, as <see cref="SendToMany"/>; null where each goes to its session.</param>
+    /// <param name="Peer">The name of the session.</param>
+    /// <param name="KeyId">The peer's key id.</param>
+    /// <param name="Kind">The implementation that the peer appears to run.</param>
+    /// <param name="Session">The actor that sends messages to the peer.</param>
+    /// <param name="Before">The channel that handled the topic until now, and may have messages to hand over. Null for a new peer.</param>
+    /// <param name="Hub">
+    /// The actor that accepts messages for this and other peers in one <see cref="SendToMany"/> batch. Null if each message is sent directly to its session.
+    /// </param>
     internal sealed record PeerJoined(string Topic, PeerId Peer, KeyId KeyId, PeerKind Kind, IActorRef Session, IActorRef? Before = null, IActorRef? Hub = null)
     {
-        /// <summary>Whether it reads messages of packed entries.</summary>
+        /// <summary>Whether the peer can read messages of packed entries.</summary>
         public bool TakesEntries { get; init; }
 
-        /// <summary>Whether it knows of parts of objects.</summary>
+        /// <summary>Whether the peer supports partial copies of objects.</summary>
         public bool TakesParts { get; init; }
 
-        /// <summary>Whether it reads entries with very many predecessors.</summary>
+        /// <summary>Whether the peer can read entries with very many predecessors.</summary>
         public bool TakesWide { get; init; }
 
-        /// <summary>Whether it reads entries whose payloads are hashed as RFC 8785 spells them.</summary>
+        /// <summary>Whether the peer can read entries whose payloads are hashed in the canonical JSON form of RFC 8785.</summary>
         public bool TakesRfc8785 { get; init; }
     }
 
-    /// <summary>The session is over, or carries the topic no more.</summary>
+    /// <summary>Reports that the session has ended, or no longer syncs the topic through this channel.</summary>
     /// <param name="Topic">The topic.</param>
-    /// <param name="Peer">The session's name.</param>
-    /// <param name="Next">The channel that carries the topic for this peer from now on; null for none.</param>
+    /// <param name="Peer">The name of the session.</param>
+    /// <param name="Next">The channel that handles the topic for this peer from now on, or null if there is none.</param>
     internal sealed record PeerLeft(string Topic, PeerId Peer, IActorRef? Next = null);
 
-    /// <summary>A message on the topic. <paramref name="Release"/> is called when it has been processed, and makes room for more.</summary>
+    /// <summary>
+    /// A message received on a topic. The channel calls <paramref name="Release"/> after processing it, which frees its space in the receive window.
+    /// </summary>
     internal sealed record TopicMessage(string Topic, PeerId Peer, ReadOnlyMemory<byte> Message, Action Release);
 
-    /// <summary>So many bytes of messages have left.</summary>
+    /// <summary>Reports how many bytes of the channel's messages have been sent or discarded.</summary>
     internal sealed record TopicDrained(PeerId Peer, int Bytes);
 
-    // channel -> session
+    // From a channel to a session
 
-    /// <summary>Send this on the topic.</summary>
+    /// <summary>Sends a message to the session's peer on a topic.</summary>
     internal sealed record SendOnTopic(string TopicText, ReadOnlyMemory<byte> Message);
 
-    /// <summary>Send these on the topic, to peers of one hub; each peer's in this order.</summary>
+    /// <summary>Sends messages on a topic to several peers of the same hub. The messages of each peer stay in order.</summary>
     internal sealed record SendToMany(string TopicText, IReadOnlyList<(PeerId Peer, ReadOnlyMemory<byte> Message)> Messages);
 
-    /// <summary>The peer did something wrong; the session adds up and closes when it is enough.</summary>
+    /// <summary>Gives the peer penalty points for a protocol violation. The session closes when the total reaches its limit.</summary>
     internal sealed record Charge(Reject Why, int Points)
     {
-        /// <summary>The topic, where nothing can come of it with this peer: discovery is to look for others.</summary>
+        /// <summary>The topic that cannot be synced with this peer, so that discovery must find other peers for it. Null if there is no such topic.</summary>
         public string? IsMisfitIn { get; init; }
     }
 
-    // mesh -> session, session -> mesh
+    // Between the mesh and its sessions
 
-    /// <summary>All topics carried now, and those that were opened, closed, or given another channel or policy.</summary>
+    /// <summary>All topics that the node syncs now, and the names of the topics that were opened, closed, or given another channel or policy.</summary>
     internal sealed record TopicsChanged(CarriedTopics Topics, IReadOnlyList<string> Changed);
 
-    /// <summary>Ask the peer for these topics, and again when it has declined them.</summary>
+    /// <summary>Asks the peer for these topics, even if the peer has declined them before.</summary>
     internal sealed record Offer(IReadOnlyCollection<string> Topics);
 
-    /// <summary>Ask the peer for all topics, now and later.</summary>
+    /// <summary>Asks the peer for all topics, including topics that are opened later.</summary>
     internal sealed record OfferAll;
 
-    /// <summary>The handshake is done: is the connection to be kept?</summary>
+    /// <summary>Reports a completed handshake, and asks the mesh whether to keep the connection.</summary>
     internal sealed record Admit(KeyId KeyId, NodeInstance? Instance, PeerKind Kind, string Remote)
     {
         /// <summary>See <see cref="PooledConnection.IsThroughDoor"/>.</summary>
         public bool IsThroughDoor { get; init; }
 
-        /// <summary>Whether the peer knows attachments.</summary>
+        /// <summary>Whether the peer supports attachments.</summary>
         public bool TakesAttachments { get; init; }
     }
 
     internal sealed record Admitted;
 
-    /// <summary>The connection may be dead: see <see cref="Protocols.Session.PeerSession.Probe"/>.</summary>
+    /// <summary>Asks a session to check whether its connection is still alive: see <see cref="Protocols.Session.PeerSession.Probe"/>.</summary>
     internal sealed record Probe;
 
-    /// <summary>The connection is to be closed.</summary>
-    /// <param name="Why">Why.</param>
-    /// <param name="IsFault">Whether the peer did something wrong.</param>
+    /// <summary>Asks a session to close its connection.</summary>
+    /// <param name="Why">The reason for closing.</param>
+    /// <param name="IsFault">True if the peer violated the protocol.</param>
     internal sealed record CloseSession(Reject Why, bool IsFault);
 
     internal sealed record RoundTripMeasured(TimeSpan RoundTrip);
 
-    /// <summary>What people are to know of the peer; null where that is over.</summary>
+    /// <summary>Sets the note that users see in <see cref="PeerInfo.Note"/>. Null clears the note.</summary>
     internal sealed record PeerNoted(string? Note);
 
-    /// <summary>The peer, a relay, has no room for an object; without a limit that is over.</summary>
+    /// <summary>Reports that the peer, a relay, has no capacity for an object. A null limit means that the refusal no longer applies.</summary>
     internal sealed record RoomChanged(ContentHash Id, RelayLimit? Limit);
 
-    /// <summary>The session is over.</summary>
+    /// <summary>Reports that the sending session has ended.</summary>
     internal sealed record SessionEnded(SessionEnd End);
 }

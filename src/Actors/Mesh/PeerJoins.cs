@@ -3,7 +3,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Events that a node's sessions raise for its keeper of attachments: a peer has joined, or has asked for a file.</summary>
+/// <summary>Events that a node's sessions raise for its attachment manager when a peer has joined or has asked for an attachment.</summary>
 internal sealed class PeerJoins
 {
     public event Action<KeyId>? Joined;

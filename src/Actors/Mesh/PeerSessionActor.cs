@@ -13,7 +13,9 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>One connection to one peer: carries out what its <see cref="PeerSession"/> decides.</summary>
+/// <summary>
+/// Actor for one connection to one peer. Passes received frames to its <see cref="PeerSession"/> state machine, and executes the resulting effects.
+/// </summary>
 internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "one connection to one peer");
@@ -25,7 +27,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly UnsentFrames _unsent = new();
     private readonly Dictionary<string, (IActorRef Channel, TopicCredit Credit, bool IsQuiet)> _joined = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _misfits = new(StringComparer.Ordinal);   // topics of which nothing can come with this peer
+    private readonly HashSet<string> _misfits = new(StringComparer.Ordinal);   // The topics that cannot be synced with this peer.
     private CarriedTopics _carried;
     private PeerTopics? _topics;
     private TimeSpan? _openSince;
@@ -103,7 +105,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         Receive<FrameReceived>(frame =>
         {
-            if (_session.Phase == SessionPhase.Admitting) Stash.Stash();   // not reported as consumed: the receive window bounds it
+            // A stashed frame is not reported as consumed, so the receive window limits the stash.
+            if (_session.Phase == SessionPhase.Admitting) Stash.Stash();
             else if (!_session.FrameArrived(frame.Bytes, Now)) _connection.Consumed(frame.Bytes.Length);
         });
         Receive<FramesSent>(sent =>
@@ -126,12 +129,12 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         Receive<MeshProtocol.SendOnTopic>(send =>
         {
-            // Whoever adds up what is under way is not to wait for what is not sent.
+            // Report a discarded message as drained, because the channel counts its bytes in flight and would otherwise wait for them.
             if (!_session.TrySend(send.TopicText, send.Message.Span, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_self, send.Message.Length));
         });
         Receive<MeshProtocol.Offer>(offer =>
         {
-            foreach (string topic in _topics is null ? [] : offer.Topics)   // nothing is shared before the handshake is done
+            foreach (string topic in _topics is null ? [] : offer.Topics)   // Nothing is shared before the handshake is complete.
             {
                 var key = _session.Remote!.KeyId;
                 if (_misfits.Contains(topic)) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, key));
@@ -182,7 +185,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         if (!_joined.ContainsKey(topic) || !_misfits.Add(topic)) return;
         _log.Warning("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, why.Detail);
-        Leave(topic);   // an original cannot be told, and goes on sending
+        Leave(topic);   // Leave only locally: a TypeScript peer cannot be notified, and continues to send.
     }
 
     private void Closing()
@@ -190,7 +193,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<ConnectionClosed>(_ => Context.Stop(Self));
         Receive<VisitProtocol.GetSources>(_ => Sender.Tell(new VisitProtocol.Sources([])));
         Receive<VisitProtocol.Look>(_ => Sender.Tell(new VisitProtocol.Seen(null)));
-        ReceiveAny(_ => { });   // whatever is still under way comes too late
+        ReceiveAny(_ => { });   // All other messages arrive too late, and are ignored.
     }
 
     private void CarryOut()
@@ -239,7 +242,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                 _connection.Send(frame);
                 break;
             case SessionEffect.Sought(var id): _setup.Joins?.RaiseSought(_session.Remote!.KeyId, id); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
@@ -249,7 +252,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         (_ending, _isFault) = (why, isFault);
         _log.Info("Closing the connection to {0}: {1}", _connection.Remote, why);
         _connection.Close(why.ToString());
-        if (why.Code == RejectCode.TimedOut) Context.Stop(Self);   // nobody is there to take leave of
+        if (why.Code == RejectCode.TimedOut) Context.Stop(Self);   // The peer has stopped responding, so do not wait for a graceful close.
         else Become(_note.Enter(Closing));
     }
 
@@ -323,12 +326,12 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         left.Credit.Abandon();
     }
 
-    // Another channel carries the topic now. The peer need not know.
+    // Moves a joined topic to its new channel, if the channel has changed. The peer is not notified.
     private void HandOver(string topic)
     {
         if (!_joined.TryGetValue(topic, out var joined)) return;
         if (!_topics!.TryFind(topic, out var now)) return;
-        if (now.IsQuiet != joined.IsQuiet)   // a relay learns that from the first entry
+        if (now.IsQuiet != joined.IsQuiet)   // A relay learns only from the first entry that a topic belongs to an attachment.
         {
             _joined[topic] = joined with { IsQuiet = now.IsQuiet };
             _setup.Watcher.Tell(now.IsQuiet ? new MeshProtocol.TopicLeft(topic, _self) { IsQuiet = true } : JoinedTo(topic), Self);

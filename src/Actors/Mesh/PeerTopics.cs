@@ -7,14 +7,14 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Topics of this node that are open to one peer: those of everyone, and the few others that it may have.</summary>
+/// <summary>The topics of this node that one peer may sync: all unrestricted topics, and the restricted topics that admit the peer's key.</summary>
 internal sealed class PeerTopics : IOpenTopics
 {
     private readonly KeyId _peer;
     private readonly SessionSetup _setup;
     private readonly Dictionary<string, CarriedTopic> _alsoOpen = new(StringComparer.Ordinal);
     private CarriedTopics _topics = CarriedTopics.None;
-    private ImmutableHashSet<string>? _allowed;   // for a logged-in user, in the place of the objects' audiences
+    private ImmutableHashSet<string>? _allowed;   // The allow list of a logged-in user, which replaces the topics' policies. Null for other peers.
 
     public PeerTopics(KeyId peer, SessionSetup setup, CarriedTopics topics)
     {
@@ -42,7 +42,7 @@ internal sealed class PeerTopics : IOpenTopics
 
     public bool IsQuiet(string topic) => TryFind(topic, out var carried) && carried.IsQuiet;
 
-    // A node without allow lists reads nothing from its store here.
+    // Returns whether the peer may access an attachment. A node without allow lists decides this without reading its store.
     public bool Shares(string topic, bool isVisited)
     {
         if (_setup.Connection is ILoginConnection login) return login.Shares(ContentHash.Parse(topic), isVisited);
@@ -56,21 +56,21 @@ internal sealed class PeerTopics : IOpenTopics
 
     private bool MayUseRelay => _setup.Relay?.Admits(_peer) == true;
 
-    // The same work, and so the same time, for what is forbidden as for what is not here.
+    // A forbidden topic and an unknown topic take the same steps, so that timing does not reveal which topics exist.
     public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried)
     {
         if (_allowed is null) return _topics.ToEveryone.TryGetValue(topic, out carried) || _alsoOpen.TryGetValue(topic, out carried);
         return _allowed.Contains(topic) ? _topics.TryFind(topic, out carried) : _topics.ToEveryone.TryGetValue(topic, out carried) && carried.IsQuiet;
     }
 
-    /// <summary>Takes the allow list of a logged-in user. Returns the topics that have opened or closed.</summary>
+    /// <summary>Replaces the allow list of a logged-in user. Returns the topics that were added or removed.</summary>
     public string[] Allow(ImmutableHashSet<string> topics)
     {
         (var before, _allowed) = (_allowed!, topics);
         return [.. before.SymmetricExcept(topics)];
     }
 
-    /// <summary>These are the topics now, of which some have changed.</summary>
+    /// <summary>Replaces the node's topics, and checks again whether the peer may sync each changed topic.</summary>
     public void Change(CarriedTopics topics, IEnumerable<string> changed)
     {
         _topics = topics;

@@ -9,50 +9,50 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Parts and settings of a session.</summary>
-/// <param name="Connection">The connection, not started.</param>
-/// <param name="Mesh">Who judges the connection after the handshake, and is told when it ends.</param>
-/// <param name="Watcher">Who is told which topics the peer joins, leaves and declines.</param>
-/// <param name="Handshake">Our identity and key agreements.</param>
-/// <param name="Instance">Which node this is.</param>
-/// <param name="Random">Randomness for the handshake.</param>
-/// <param name="Settings">Bounds and paces.</param>
-/// <param name="Topics">The topics carried here at the moment.</param>
-/// <param name="Relay">Who is asked for topics that are not here; null where nobody is.</param>
+/// <summary>Dependencies and settings of a <see cref="PeerSessionActor"/>.</summary>
+/// <param name="Connection">The connection, which has not been started yet.</param>
+/// <param name="Mesh">The mesh, which admits or rejects the connection after the handshake, and is notified when the session ends.</param>
+/// <param name="Watcher">The actor that is notified when the peer joins, leaves or declines a topic.</param>
+/// <param name="Handshake">This node's identity and key agreement algorithms.</param>
+/// <param name="Instance">The id of this running node.</param>
+/// <param name="Random">The source of randomness for the handshake.</param>
+/// <param name="Settings">The limits and intervals of the session.</param>
+/// <param name="Topics">The topics that the node syncs when the session starts.</param>
+/// <param name="Relay">The relay to ask for topics that this node does not have. Null if the session cannot use a relay.</param>
 internal sealed record SessionSetup(
     IFrameConnection Connection, IActorRef Mesh, IActorRef Watcher, HandshakeSettings Handshake, NodeInstance Instance, IRandomSource Random,
     MeshSettings Settings, CarriedTopics Topics, RelayAccess? Relay)
 {
-    /// <summary>The address that was dialled; null for a connection that came in.</summary>
+    /// <summary>The address that was dialled, or null for an inbound connection.</summary>
     public PeerAddress? Dialled { get; init; }
 
-    /// <summary>Topics that discovery wants of the peer.</summary>
+    /// <summary>The topics that discovery wants to sync with the peer.</summary>
     public IReadOnlyList<string> Wanted { get; init; } = [];
 
-    /// <summary>Whether the peer is asked for all others, too.</summary>
+    /// <summary>True if the session asks the peer for all topics, not only for <see cref="Wanted"/>.</summary>
     public bool WantsAll { get; init; }
 
     /// <summary>See <see cref="DialTarget.Declined"/>.</summary>
     public HashSet<string> Declined { get; init; } = [];
 
-    /// <summary>Whether this node takes introductions.</summary>
+    /// <summary>Whether this node supports introductions (peer exchange).</summary>
     public bool TakesIntroductions { get; init; }
 
-    /// <summary>Whether this node takes presence.</summary>
+    /// <summary>Whether this node supports presence.</summary>
     public bool TakesPresence { get; init; }
 
     /// <summary>Rank of this node's copies of attachments.</summary>
     public CopyRank Rank { get; init; }
 
-    /// <summary>The topics that have presence at the moment; null before there was any.</summary>
+    /// <summary>The topics that use presence when the session starts. Null if the node has never used presence.</summary>
     public ImmutableHashSet<string>? Rooms { get; init; }
 
-    /// <summary>Told when the peer may have attachments that it did not have before.</summary>
+    /// <summary>The events to raise when the peer may have new attachments or asks for an attachment.</summary>
     public PeerJoins? Joins { get; init; }
 
     /// <summary>See <see cref="MeshSetup.Journal"/>.</summary>
     public IJournal? Journal { get; init; }
 
-    /// <summary>Whether a relay passes on what is said.</summary>
+    /// <summary>True if the connection runs through a blind relay.</summary>
     public bool IsThroughDoor { get; init; }
 }

@@ -2,18 +2,24 @@ using Hhs.Actors.Transport;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Back-pressure credit of one topic: bytes that its channel was given and has not processed.</summary>
+/// <summary>Back-pressure credit of one topic: the bytes that its channel has received and not yet processed.</summary>
 /// <remarks>
-/// A channel that ends takes unprocessed messages with it. They are given back to the connection here, or its receive
-/// window would shrink with each such end until nothing is read any more. Used by session and channel at once.
-/// <para>A peer's entry passes these bounds in turn; a full one slows the sender down, or drops what can be asked for again.
-/// The receive window (transport.receive-window-bytes), until the channel has dealt with it: the socket is not read.
-/// HeldMessages, while an object wakes (objects.sleeping-bytes-max): messages are dropped, and the next frontier says them again.
-/// PendingEntries, until the verdict (sync.pending-entries-max, sync.pending-payload-bytes-max, a share for each peer): no more is asked for. That also
-/// bounds EntryIntake and what LocalObject has admitted.
-/// DeferredEntries (sync.waiting-bytes-max, sync.waiting-bytes-of-all-max): only names are kept.
-/// JournalActor (journal.pending-bytes-max): the object tries again a little later.
-/// Outward, an answer pauses at sync.in-flight-bytes-per-peer-max, and a peer that lets transport.send-queue-bytes-max pile up is disconnected.</para>
+/// <para>A channel that stops never processes its remaining messages. This class returns their bytes to the connection.
+/// Otherwise the receive window would shrink each time, until the connection stopped reading.
+/// The session and the channel use this class concurrently.</para>
+/// <para>An entry from a peer passes the following limits in order. A full stage slows the sender down, or drops data that can be requested again.</para>
+/// <list type="number">
+/// <item>The receive window (transport.receive-window-bytes), until the channel has processed the entry. If full, the socket is not read.</item>
+/// <item>The messages held while a passivated object is reactivated (objects.sleeping-bytes-max).
+/// If full, messages are dropped, and the peer's next frontier announces the entries again.</item>
+/// <item><c>PendingEntries</c>, until the entry is validated (sync.pending-entries-max and sync.pending-payload-bytes-max, with a share for
+/// each peer). If full, no more entries are requested.
+/// This also limits <c>EntryIntake</c> and the entries that <c>LocalObject</c> has admitted.</item>
+/// <item><c>DeferredEntries</c> (sync.waiting-bytes-max and sync.waiting-bytes-of-all-max). If full, only the hashes are retained.</item>
+/// <item><c>JournalActor</c> (journal.pending-bytes-max). If full, the object retries after a short delay.</item>
+/// </list>
+/// <para>In the other direction, a response pauses at sync.in-flight-bytes-per-peer-max.
+/// A peer is disconnected if its send queue exceeds transport.send-queue-bytes-max.</para>
 /// </remarks>
 internal sealed class TopicCredit(IFrameConnection connection)
 {
@@ -41,7 +47,7 @@ internal sealed class TopicCredit(IFrameConnection connection)
         connection.Consumed(bytes);
     }
 
-    /// <summary>The channel is not waited for any more.</summary>
+    /// <summary>Stops waiting for the channel, and returns all unprocessed bytes to the connection's receive window.</summary>
     public void Abandon()
     {
         lock (_lock)

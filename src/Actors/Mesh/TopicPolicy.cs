@@ -4,8 +4,8 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Keys that a topic is open to. To others it is as if it were not here.</summary>
-/// <param name="Keys">The key ids that may have it; null for everyone.</param>
+/// <summary>Allow list of a topic. To peers with other keys, the node behaves as if it did not have the topic.</summary>
+/// <param name="Keys">The key ids that may sync the topic, or null to allow every key.</param>
 internal sealed record TopicPolicy(ImmutableHashSet<KeyId>? Keys)
 {
     public static readonly TopicPolicy Everyone = new((ImmutableHashSet<KeyId>?)null);
@@ -15,12 +15,13 @@ internal sealed record TopicPolicy(ImmutableHashSet<KeyId>? Keys)
     public bool Admits(KeyId key) => Keys is null || Keys.Contains(key);
 }
 
-/// <summary>A topic that this node takes part in.</summary>
-/// <param name="Channel">Who handles its messages.</param>
-/// <param name="Policy">To whom it is open.</param>
-/// <param name="Rank">Its place in the order in which topics were opened. Peers are asked in that order.</param>
+/// <summary>A topic that this node syncs.</summary>
+/// <param name="Channel">The actor that handles the topic's messages.</param>
+/// <param name="Policy">The keys that may sync the topic.</param>
+/// <param name="Rank">The topic's position in the order of opening. Peers are asked for topics in that order.</param>
 internal sealed record CarriedTopic(IActorRef Channel, TopicPolicy Policy, long Rank = 0)
 {
-    /// <summary>Whether it is an attachment's: open to peers that may have the file, asked for only in visits, and unheard of by discovery.</summary>
+    /// <summary>True if the topic belongs to an attachment.</summary>
+    /// <remarks>A quiet topic is open to the peers that may access the file. It is requested only for a transfer, and is hidden from discovery.</remarks>
     public bool IsQuiet { get; init; }
 }

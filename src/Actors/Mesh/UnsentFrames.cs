@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Frames of one session that have not left yet, with whose messages they are.</summary>
+/// <summary>Queue of a session's unsent frames, which records the channel that each frame belongs to.</summary>
 internal sealed class UnsentFrames
 {
     private readonly Queue<(int FrameBytes, int MessageBytes, IActorRef? Channel)> _frames = new();
@@ -10,7 +10,7 @@ internal sealed class UnsentFrames
 
     public void Add(int frameBytes, int messageBytes, IActorRef? channel) => _frames.Enqueue((frameBytes, messageBytes, channel));
 
-    /// <summary>So many bytes have left: answers how many message bytes of each channel those were.</summary>
+    /// <summary>Records that more bytes were sent. Returns, for each channel, the number of message bytes in the frames that are now complete.</summary>
     public IReadOnlyDictionary<IActorRef, int> Sent(int bytes)
     {
         _sentOfFirst += bytes;

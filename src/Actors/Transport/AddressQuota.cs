@@ -3,17 +3,19 @@ using System.Net.Sockets;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Counts the open connections of each remote address, so that one cannot take all the places.</summary>
+/// <summary>Per-address connection limit, which prevents one remote address from using all of a listener's capacity.</summary>
 /// <remarks>
-/// An IPv6 address counts by its first 64 bits: whoever has one has the whole network. Addresses of this machine are not counted
-/// unless that is asked for. Callable from any thread.
+/// An IPv6 address is counted by its first 64 bits, because one host controls a whole /64 network.
+/// Loopback addresses are counted only if the limits enable that. This class is thread-safe.
 /// </remarks>
 internal sealed class AddressQuota(ConnectionLimits limits)
 {
     private readonly Dictionary<UInt128, int> _open = [];
     private readonly Lock _lock = new();
 
-    /// <summary>Takes a place for a connection; false if its address has no more. Follow each true by one <see cref="Leave"/>.</summary>
+    /// <summary>
+    /// Counts a new connection. Returns false if its address has reached the limit. After a true result, call <see cref="Leave"/> exactly once.
+    /// </summary>
     public bool TryEnter(IPAddress remote)
     {
         if (!Counts(remote)) return true;
@@ -27,7 +29,7 @@ internal sealed class AddressQuota(ConnectionLimits limits)
         }
     }
 
-    /// <summary>A connection from there has ended.</summary>
+    /// <summary>Records that a connection from the address has ended.</summary>
     public void Leave(IPAddress remote)
     {
         if (!Counts(remote)) return;
@@ -47,7 +49,7 @@ internal sealed class AddressQuota(ConnectionLimits limits)
 
     private static IPAddress Plain(IPAddress remote) => remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote;
 
-    // The two families do not meet: no IPv6 network that begins with 64 zero bits is given to anybody, so IPv4 has that place.
+    // IPv4 and IPv6 keys cannot collide: an IPv4 key starts with 64 zero bits, and no IPv6 network with that prefix is assigned.
     private static UInt128 KeyOf(IPAddress remote)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -3,7 +3,7 @@ using System.Security.Authentication;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Failures of dials in words: the system's own do not always say what is wrong.</summary>
+/// <summary>Human-readable explanations of connection failures, because the system's own messages often do not name the cause.</summary>
 internal static class DialFailure
 {
     public static string WordsOf(Exception failure, Uri address)

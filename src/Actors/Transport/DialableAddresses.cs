@@ -5,17 +5,19 @@ using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Addresses to hand to others. A listener may take <c>0.0.0.0</c> or <c>[::]</c>, and nobody can dial those.</summary>
+/// <summary>
+/// Computes the addresses that other nodes can dial. A listener may bind <c>0.0.0.0</c> or <c>[::]</c>, but these wildcard addresses cannot be dialled.
+/// </summary>
 internal static class DialableAddresses
 {
-    /// <summary>Whether it stands for all addresses of a machine.</summary>
+    /// <summary>Returns true if the host is a wildcard address: <c>0.0.0.0</c> or <c>[::]</c>.</summary>
     public static bool IsUnspecified(Uri address) =>
         IPAddress.TryParse(address.DnsSafeHost, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
 
-    /// <summary>The addresses of one listener, the best first, and at least one.</summary>
-    /// <param name="listening">The address that is bound.</param>
-    /// <param name="announce">The setting <c>hhs.announce</c>, which stands in for an unspecified address.</param>
-    /// <param name="tls">The certificate: a caller has to use one of its names.</param>
+    /// <summary>Returns at least one dialable address for a listener, with the best address first.</summary>
+    /// <param name="listening">The address that the listener has bound.</param>
+    /// <param name="announce">The setting <c>hhs.announce</c>, which replaces a wildcard address.</param>
+    /// <param name="tls">The TLS settings. A client must dial one of the names in the certificate.</param>
     public static IReadOnlyList<Uri> Of(Uri listening, IReadOnlyList<Uri> announce, TlsSettings tls)
     {
         if (!IsUnspecified(listening)) return [listening];
@@ -25,11 +27,11 @@ internal static class DialableAddresses
         return [At(listening, listening.HostNameType == UriHostNameType.IPv6 ? "::1" : "127.0.0.1")];
     }
 
-    /// <summary>The addresses that an invitation names: as many as it has room for, with all doors.</summary>
-    /// <param name="listening">The addresses that are bound.</param>
-    /// <param name="announce">The setting <c>hhs.announce</c>, which replaces them.</param>
-    /// <param name="tls">The certificate.</param>
-    /// <param name="doors">The addresses at which relays pass callers on.</param>
+    /// <summary>Returns the addresses to put into an invitation, up to its limit. Relayed addresses come last, but their slots are reserved first.</summary>
+    /// <param name="listening">The addresses that the listeners have bound.</param>
+    /// <param name="announce">The setting <c>hhs.announce</c>, which replaces the bound addresses.</param>
+    /// <param name="tls">The TLS settings, whose certificate supplies the names for <c>wss://</c>.</param>
+    /// <param name="doors">This node's addresses at blind relays.</param>
     public static IReadOnlyList<Uri> ToInvite(IReadOnlyList<Uri> listening, IReadOnlyList<Uri> announce, TlsSettings tls, IReadOnlyList<Uri> doors)
     {
         var given = announce.Count > 0 ? announce : listening.Where(address => address.Port > 0);
@@ -38,11 +40,11 @@ internal static class DialableAddresses
         return [.. direct.Take(InvitationCodec.EndpointsMax - doors.Count).Concat(doors).Take(InvitationCodec.EndpointsMax)];
     }
 
-    /// <summary>An unspecified address in each of the networks that it listens in. Link-local addresses are left out.</summary>
+    /// <summary>Expands a wildcard address to this machine's address in each network that the listener serves. Omits link-local addresses.</summary>
     public static IReadOnlyList<Uri> InNetworks(Uri listening, IReadOnlyList<AddressRange> networks)
     {
         bool takesVersion6 = listening.HostNameType == UriHostNameType.IPv6;
-        bool takesVersion4 = !takesVersion6 || listening.Scheme != "tcp";   // a web server on [::] takes both
+        bool takesVersion4 = !takesVersion6 || listening.Scheme != "tcp";   // A web server on [::] accepts both IPv4 and IPv6.
         return [.. from network in networks
                    let own = new IPAddress(network.One.Span)
                    where own.AddressFamily == AddressFamily.InterNetwork ? takesVersion4 : takesVersion6

@@ -1,7 +1,10 @@
 namespace Hhs.Actors.Transport;
 
-/// <summary>Connection that was dialled for an actor, on its way there. It is closed if the actor ends without having taken it.</summary>
-/// <remarks>A message can lie in a mailbox that is never read again. A connection in it would stay open, and hold its place at the other end.</remarks>
+/// <summary>Wrapper that delivers a dialled connection to an actor, and closes the connection if the actor stops without taking it.</summary>
+/// <remarks>
+/// A stopped actor never reads the rest of its mailbox.
+/// A bare connection in such a message would stay open, and would occupy a connection slot at the remote end.
+/// </remarks>
 internal sealed class DialledConnection
 {
     private readonly IFrameConnection _connection;
@@ -13,14 +16,14 @@ internal sealed class DialledConnection
         _unwanted = stopped.Register(() => connection.Refuse("not wanted any more"));
     }
 
-    /// <summary>Dials.</summary>
-    /// <param name="transport">The transport.</param>
-    /// <param name="endpoint">The address.</param>
-    /// <param name="stopped">The actor cancels it when it has stopped, and not before.</param>
+    /// <summary>Opens a connection and wraps it.</summary>
+    /// <param name="transport">The transport to dial with.</param>
+    /// <param name="endpoint">The address to dial.</param>
+    /// <param name="stopped">A token that the actor cancels when it has stopped, and not earlier.</param>
     public static async Task<DialledConnection> DialAsync(ITransport transport, Uri endpoint, CancellationToken stopped) =>
         new(await transport.DialAsync(endpoint, stopped).ConfigureAwait(false), stopped);
 
-    /// <summary>The connection, which the actor has to close from now on.</summary>
+    /// <summary>Returns the connection. From now on, the actor is responsible for closing it.</summary>
     public IFrameConnection Take()
     {
         _unwanted.Unregister();

@@ -6,15 +6,17 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>The two loops of a connection: frames in, with a window; frames out, with a limit. A transport supplies the bytes.</summary>
+/// <summary>Base class of frame connections. Runs a read loop with a receive window, and a write loop with a bounded send queue.</summary>
 /// <remarks>
-/// Start, Send, Consumed and Close may be called in any order and from any thread, also when the connection is over: an
-/// owner learns of the end later than it happens.
+/// Each transport implements the reading and writing of frames.
+/// Start, Send, Consumed and Close may be called in any order and from any thread.
+/// They may also be called after the connection has ended, because the owner learns of the end only later.
 /// </remarks>
 internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
 {
     private readonly Channel<ReadOnlyMemory<byte>> _outgoing = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
-    private readonly CancellationTokenSource _ended = new();   // not disposed, since Close may still come; cancelled, it holds nothing
+    // Never disposed, because Close may still be called. Once cancelled, the source holds no resources.
+    private readonly CancellationTokenSource _ended = new();
     private readonly SemaphoreSlim _room = new(0);
     private IActorRef _owner = ActorRefs.Nobody;
     private long _unsent;
@@ -23,26 +25,27 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
 
     public abstract string Remote { get; }
 
-    /// <summary>This machine's address, as far as it is known.</summary>
+    /// <summary>The local IP address of the connection, or null if it is unknown.</summary>
     public IPAddress? Local { get; init; }
 
     public bool IsStranded => Local is { } own && !OwnAddress.Has(own);
 
     public bool IsPaused => Interlocked.Read(ref _unconsumed) > limits.ReceiveWindowBytes;
 
-    /// <summary>The next whole frame; null at the end of the connection. Counts what comes of it, which can take long.</summary>
-    /// <exception cref="FrameFaultException">The remote broke the rules of the transport.</exception>
+    /// <summary>Reads the next complete frame. Returns null at the end of the connection.</summary>
+    /// <remarks>An implementation adds bytes to the metrics as they arrive, because a large frame can take a long time.</remarks>
+    /// <exception cref="FrameFaultException">The remote violated the transport protocol.</exception>
     protected abstract ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel);
 
     protected abstract ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel);
 
-    /// <summary>What has been written may have been kept back; now it goes out.</summary>
+    /// <summary>Sends any frames that the transport has buffered.</summary>
     protected virtual ValueTask FlushAsync(CancellationToken cancel) => ValueTask.CompletedTask;
 
-    /// <summary>Ends the connection; may wait a moment for the remote's part of it.</summary>
+    /// <summary>Closes the connection gracefully. May wait briefly for the remote to close its side.</summary>
     protected abstract ValueTask EndAsync(CancellationToken cancel);
 
-    /// <summary>Both loops are over: lets go of the socket.</summary>
+    /// <summary>Releases the socket. Called after both loops have ended.</summary>
     protected abstract void Released();
 
     public void Start(IActorRef owner)
@@ -71,10 +74,10 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
     public void Close(string reason)
     {
         Ending(new(reason));
-        _ended.CancelAfter(CloseGrace);   // a remote that does not read must not hold us
+        _ended.CancelAfter(CloseGrace);   // A remote that does not read must not keep the connection open.
     }
 
-    // The first reason is the one that is told.
+    // Only the first reason is reported to the owner.
     private void Ending(ConnectionClosed why)
     {
         Interlocked.CompareExchange(ref _why, why, null);
@@ -101,7 +104,7 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
         {
             bool full = Interlocked.Add(ref _unconsumed, frame.Length + FrameCost) > limits.ReceiveWindowBytes;
             _owner.Tell(new FrameReceived(frame));
-            // A release can come for a window that was full before; so look again instead of trusting one signal.
+            // The semaphore may hold a stale signal from an earlier time when the window was full, so check the window after each wait.
             while (full && IsPaused) await _room.WaitAsync(_ended.Token).ConfigureAwait(false);
         }
     }
@@ -141,19 +144,19 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
         {
             return new(fault.Message, fault.Code);
         }
-        catch (Exception failure)   // whatever a socket throws ends this connection, and nothing else
+        catch (Exception failure)   // Any exception from the socket ends only this connection.
         {
             return new(failure.Message);
         }
     }
 
-    // What a frame costs beside its bytes, in queues and mailboxes: else empty frames would be free, and without limit.
+    // The overhead of a frame in queues and mailboxes, in bytes. Without it, an unlimited number of empty frames could pile up.
     private const int FrameCost = 256;
     private const int ReportBytes = 64 << 10;
     private static readonly TimeSpan CloseGrace = TimeSpan.FromSeconds(2);
 }
 
-/// <summary>The remote broke the rules of the transport.</summary>
+/// <summary>Thrown when the remote violates the transport protocol.</summary>
 internal sealed class FrameFaultException(RejectCode code, string message, Exception? inner = null) : Exception(message, inner)
 {
     public RejectCode Code { get; } = code;

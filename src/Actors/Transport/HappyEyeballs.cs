@@ -4,18 +4,18 @@ using System.Runtime.ExceptionServices;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Happy Eyeballs: connects to a name by the first of its addresses that answers.</summary>
+/// <summary>Happy Eyeballs: tries the addresses of a host name concurrently, and uses the first connection that succeeds.</summary>
 /// <remarks>
-/// A socket tries a name's addresses one after the other, so one that leads nowhere takes all the time that the dial has.
-/// The system's resolver answers for both families at once. Source: RFC 8305, sections 4 and 5.
+/// A plain socket tries the addresses one after the other, so one unreachable address would use up the whole dial timeout.
+/// The system's resolver returns IPv4 and IPv6 addresses together. Source: RFC 8305, sections 4 and 5.
 /// </remarks>
 internal static class HappyEyeballs
 {
-    /// <summary>A TCP connection.</summary>
-    /// <param name="host">A name or an IP address.</param>
-    /// <param name="port">The port.</param>
+    /// <summary>Opens a TCP connection.</summary>
+    /// <param name="host">A host name or an IP address.</param>
+    /// <param name="port">The remote port.</param>
     /// <param name="prepare">Sets the options of each socket before it connects.</param>
-    /// <param name="cancel">Ends all attempts.</param>
+    /// <param name="cancel">Cancels all attempts.</param>
     /// <exception cref="SocketException">The name is unknown, or no address can be reached.</exception>
     public static async Task<Socket> ConnectAsync(string host, int port, Action<Socket> prepare, CancellationToken cancel)
     {
@@ -42,11 +42,13 @@ internal static class HappyEyeballs
         }
     }
 
-    /// <summary>The first connection that is made. The next attempt begins when one has failed, or has had its head start.</summary>
+    /// <summary>
+    /// Returns the first connection that succeeds. The next attempt starts when an attempt fails, or when the latest attempt's head start has elapsed.
+    /// </summary>
     /// <param name="addresses">The addresses, in the order that the system prefers.</param>
-    /// <param name="connect">Makes one attempt.</param>
-    /// <param name="headStart">Waits for as long as an attempt runs alone.</param>
-    /// <param name="cancel">Ends all attempts.</param>
+    /// <param name="connect">Makes one connection attempt.</param>
+    /// <param name="headStart">Returns a task that completes when the next attempt is due.</param>
+    /// <param name="cancel">Cancels all attempts.</param>
     internal static async Task<T> RaceAsync<T>(
         IReadOnlyList<IPAddress> addresses, Func<IPAddress, CancellationToken, Task<T>> connect, Func<Task> headStart, CancellationToken cancel)
         where T : IDisposable
@@ -84,11 +86,11 @@ internal static class HappyEyeballs
         return default;
     }
 
-    // IPv6 and IPv4 take turns, and the preferred family begins.
+    // Alternates between IPv6 and IPv4, starting with the preferred family.
     private static IEnumerable<IPAddress> ByTurns(IReadOnlyList<IPAddress> addresses) =>
         addresses.GroupBy(address => address.AddressFamily).SelectMany(family => family.Index()).OrderBy(one => one.Index).Select(one => one.Item);
 
-    // "No IPv6 here" says less to a person than the answer of the other machine.
+    // A local error such as "IPv6 is unavailable" helps the user less than an error from the remote machine.
     private static bool IsOfThisMachine(SocketException failure) =>
         failure.SocketErrorCode is SocketError.NetworkUnreachable or SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
 

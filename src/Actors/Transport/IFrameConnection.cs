@@ -3,41 +3,48 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>An ordered, reliable, message-preserving duplex to one remote: what a peer session runs on.</summary>
+/// <summary>An ordered, reliable, duplex connection that preserves message boundaries. A peer session runs on such a connection.</summary>
 /// <remarks>
-/// Bounded in both directions: reading stops while more than a window of received bytes has not been reported by
-/// <see cref="Consumed"/>; a connection whose unsent bytes pass the limit is closed. Source: docs/protocol/transports.md.
+/// Both directions are bounded. Reading pauses while the received bytes that have not been reported through <see cref="Consumed"/> exceed
+/// the receive window. The connection is closed if its unsent bytes exceed the send limit. Source: docs/protocol/transports.md.
 /// </remarks>
 public interface IFrameConnection
 {
     /// <summary>The remote's address for logs, such as <c>127.0.0.1:4000</c>.</summary>
     string Remote { get; }
 
-    /// <summary>Begins to read. The owner is told <see cref="FrameReceived"/>, <see cref="FramesSent"/>, and once <see cref="ConnectionClosed"/>.</summary>
+    /// <summary>
+    /// Starts the connection. The owner then receives <see cref="FrameReceived"/> and <see cref="FramesSent"/> messages, and finally one
+    /// <see cref="ConnectionClosed"/>.
+    /// </summary>
     void Start(IActorRef owner);
 
-    /// <summary>Queues a frame for sending; the memory is the connection's until it has been sent. Never blocks.</summary>
+    /// <summary>Queues a frame for sending, without blocking. Do not modify the memory until the frame has been sent.</summary>
     void Send(ReadOnlyMemory<byte> frame);
 
-    /// <summary>Reports received frames as processed, which makes room for reading more. Callable from any thread.</summary>
-    /// <param name="bytes">Their length together.</param>
-    /// <param name="frames">How many they are: each counts for more than its bytes.</param>
+    /// <summary>Reports received frames as processed, which frees their space in the receive window. May be called from any thread.</summary>
+    /// <param name="bytes">The total size of the frames in bytes.</param>
+    /// <param name="frames">The number of frames. Each frame occupies a fixed overhead in addition to its bytes.</param>
     void Consumed(int bytes, int frames = 1);
 
-    /// <summary>Whether it reads nothing until more is reported as processed: the remote is then silent for no fault of its own.</summary>
+    /// <summary>
+    /// True while reading is paused because the receive window is full. During that time, silence does not mean that the remote has failed.
+    /// </summary>
     bool IsPaused => false;
 
-    /// <summary>Whether this machine has lost the address that it goes out from: nothing will come through it any more.</summary>
+    /// <summary>True if this machine has lost the connection's local IP address, so that no more data can arrive.</summary>
     bool IsStranded => false;
 
-    /// <summary>Closes after what is queued has been sent, or at once when the remote does not read. Callable more than once.</summary>
+    /// <summary>
+    /// Closes the connection after the queued frames have been sent, or without them if the remote does not read. May be called more than once.
+    /// </summary>
     void Close(string reason);
 }
 
-/// <summary>Operations on a connection of any transport.</summary>
+/// <summary>Extension methods for connections of any transport.</summary>
 internal static class FrameConnections
 {
-    /// <summary>Closes a connection that nobody has started.</summary>
+    /// <summary>Closes a connection that has not been started.</summary>
     public static void Refuse(this IFrameConnection connection, string why)
     {
         connection.Start(ActorRefs.Nobody);
@@ -45,38 +52,38 @@ internal static class FrameConnections
     }
 }
 
-/// <summary>A whole frame has arrived.</summary>
+/// <summary>Message to a connection's owner: a complete frame has arrived.</summary>
 [EditorBrowsable(Never)] public sealed record FrameReceived(byte[] Bytes);
 
-/// <summary>So many bytes of queued frames have left.</summary>
+/// <summary>Message to a connection's owner: this many bytes of queued frames have been sent.</summary>
 [EditorBrowsable(Never)] public sealed record FramesSent(int Bytes);
 
-/// <summary>The connection is over.</summary>
-/// <param name="Reason">What ended it, for a log.</param>
-/// <param name="Fault">What the remote did wrong; null where nobody did, or nobody can say.</param>
+/// <summary>Message to a connection's owner: the connection has ended.</summary>
+/// <param name="Reason">The cause, as text for logs.</param>
+/// <param name="Fault">The remote's protocol violation. Null if there was no violation, or if the cause is unknown.</param>
 [EditorBrowsable(Never)] public sealed record ConnectionClosed(string Reason, RejectCode? Fault = null);
 
-/// <summary>Opens and accepts connections of one address scheme.</summary>
+/// <summary>Network transport that opens and accepts connections for one address scheme.</summary>
 public interface ITransport
 {
-    /// <summary>The scheme of the addresses that it serves, such as <c>ws</c>.</summary>
+    /// <summary>The address scheme that this transport handles, such as <c>ws</c>.</summary>
     string Scheme { get; }
 
-    /// <summary>Listens until disposed; each connection that arrives is handed over, not yet started.</summary>
-    /// <exception cref="TransportException">The address is in use, or not ours.</exception>
+    /// <summary>Starts a listener, which runs until it is disposed. Each inbound connection is passed to the callback without being started.</summary>
+    /// <exception cref="TransportException">The address is in use, or does not belong to this machine.</exception>
     Task<ITransportListener> ListenAsync(Uri address, Action<IFrameConnection> accepted);
 
-    /// <summary>Opens a connection.</summary>
-    /// <exception cref="TransportException">Nobody answers there, or the dial was cancelled.</exception>
+    /// <summary>Opens an outbound connection.</summary>
+    /// <exception cref="TransportException">The address is unreachable, or the attempt was cancelled.</exception>
     Task<IFrameConnection> DialAsync(Uri address, CancellationToken cancel);
 }
 
-/// <summary>A listener; disposing it frees the address and ends the connections that it accepted. Disposable more than once.</summary>
+/// <summary>A running listener. Disposing it frees the address and closes the connections that it accepted. It may be disposed more than once.</summary>
 public interface ITransportListener : IAsyncDisposable
 {
-    /// <summary>The address listened on, with the port that was really bound.</summary>
+    /// <summary>The listening address, with the port that was actually bound.</summary>
     Uri Address { get; }
 }
 
-/// <summary>A transport could not listen or connect; the message says why and what to do.</summary>
+/// <summary>Thrown when a transport cannot listen or connect. The message gives the reason and a remedy.</summary>
 public sealed class TransportException(string message, Exception? inner = null) : Exception(message, inner);

@@ -3,10 +3,11 @@ using System.Net.Sockets;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Address of this machine that a listener takes.</summary>
+/// <summary>Resolves the IP address that a listener binds, and explains bind errors.</summary>
 internal static class ListenAddress
 {
-    /// <exception cref="TransportException">It is a name, and not one of this machine.</exception>
+    /// <summary>Returns the IP address to bind.</summary>
+    /// <exception cref="TransportException">The host is neither an IP address nor <c>localhost</c>.</exception>
     public static IPAddress Of(Uri address)
     {
         if (IPAddress.TryParse(address.DnsSafeHost, out var ip)) return ip;
@@ -14,7 +15,7 @@ internal static class ListenAddress
         throw new TransportException($"cannot listen on {address}: give an IP address, such as {address.Scheme}://127.0.0.1:4000");
     }
 
-    /// <summary>What to do where the system refuses an address.</summary>
+    /// <summary>Returns advice for the user when the system refuses to bind an address.</summary>
     public static string Advice(SocketError why, int port) => why switch
     {
         SocketError.AccessDenied => $"This user may not take port {port}; those below 1024 are the system's: choose another.",

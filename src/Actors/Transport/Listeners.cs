@@ -1,18 +1,19 @@
 namespace Hhs.Actors.Transport;
 
-/// <summary>Listeners of an actor, which end with it: also one of which it has not heard yet when it is stopped.</summary>
+/// <summary>The listeners of one actor. All are closed when the actor stops, including listeners that are still starting.</summary>
 /// <remarks>
-/// For the actor's own thread. A listener that came in a message would keep its port if the actor stopped before reading that message.
+/// Use this class only on the actor's thread. A listener that was delivered only in a message would keep its port if the actor stopped
+/// before reading that message.
 /// </remarks>
 internal sealed class Listeners
 {
     private readonly List<Task<ITransportListener>> _opened = [];
 
-    /// <summary>Where connections are accepted by now.</summary>
+    /// <summary>The addresses of the listeners that have started successfully so far.</summary>
     public IReadOnlyList<Uri> Addresses => [.. _opened.Where(o => o.IsCompletedSuccessfully).Select(o => o.Result.Address)];
 
-    /// <summary>Begins to listen.</summary>
-    /// <exception cref="TransportException">In the task: the address is in use, or not ours.</exception>
+    /// <summary>Starts a listener.</summary>
+    /// <exception cref="TransportException">The address is in use, or does not belong to this machine. The returned task carries this exception.</exception>
     public Task<ITransportListener> Open(ITransport transport, Uri address, Action<IFrameConnection> accepted)
     {
         var opening = OpenAsync(transport, address, accepted);
@@ -20,10 +21,10 @@ internal sealed class Listeners
         return opening;
     }
 
-    /// <summary>Waits until all are closed, but not longer than this: whoever has seen the actor stop may listen there again.</summary>
+    /// <summary>Closes all listeners and waits up to the timeout, so that the addresses can be reused as soon as the actor has stopped.</summary>
     public void Close(TimeSpan within) => Task.WhenAll(_opened.Select(CloseAsync)).Wait(within);
 
-    // A transport may refuse at once.
+    // A transport may throw synchronously. This wrapper moves the exception into the task.
     private static async Task<ITransportListener> OpenAsync(ITransport transport, Uri address, Action<IFrameConnection> accepted) =>
         await transport.ListenAsync(address, accepted).ConfigureAwait(false);
 

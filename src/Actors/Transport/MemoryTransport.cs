@@ -5,7 +5,7 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Connections inside one process, for tests and host apps that run several nodes. Addresses: <c>mem://name</c>.</summary>
+/// <summary>In-process transport, for tests and for apps that run several nodes. Addresses have the form <c>mem://name</c>.</summary>
 [EditorBrowsable(Never)] public sealed class MemoryTransport(ConnectionLimits limits) : ITransport
 {
     private readonly ConcurrentDictionary<string, Listener> _listeners = new(StringComparer.Ordinal);
@@ -62,7 +62,7 @@ namespace Hhs.Actors.Transport;
 
         public override string Remote => remote;
 
-        /// <summary>Called at the end.</summary>
+        /// <summary>Called when the connection has ended.</summary>
         public Action? Over { get; set; }
 
         protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)

@@ -3,11 +3,13 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Watch on the networks of this machine: tells when an address, a link or a gateway comes or goes, until it is disposed.</summary>
+/// <summary>
+/// Network change monitor. Notifies an actor when an IP address, interface or gateway of this machine appears or disappears, until it is disposed.
+/// </summary>
 internal sealed class NetworkWatch : IDisposable
 {
     private readonly IActorRef _watcher;
-    private Task<string> _links = Task.Run(Links);   // a node's start does not wait for it
+    private Task<string> _links = Task.Run(Links);   // Read in the background, so that the node's start is not delayed.
 
     public NetworkWatch(IActorRef watcher)
     {
@@ -19,11 +21,11 @@ internal sealed class NetworkWatch : IDisposable
         }
         catch (NetworkInformationException)
         {
-            // Some containers do not let anybody ask the system for that. What is lost is noticed later.
+            // Some containers forbid subscribing to network changes. Lost connections are then detected later.
         }
     }
 
-    /// <summary>To the watcher: the networks are others than before.</summary>
+    /// <summary>Message to the watcher: this machine's networks have changed.</summary>
     public sealed record Changed;
 
     public void Dispose()
@@ -34,7 +36,8 @@ internal sealed class NetworkWatch : IDisposable
 
     private void OnAddress(object? sender, EventArgs args) => _watcher.Tell(new Changed());
 
-    // A cable or a laptop's Wi-Fi can come back with the same address. Linux reports that here, and every other change of a route, too.
+    // A cable or Wi-Fi link can reconnect with the same address.
+    // Linux reports that through this event, but also reports every other route change, so compare the interfaces first.
     private void OnAvailability(object? sender, NetworkAvailabilityEventArgs args)
     {
         string now = Links();
@@ -51,7 +54,7 @@ internal sealed class NetworkWatch : IDisposable
                 where card.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
                 let properties = card.GetIPProperties()
                 from own in properties.UnicastAddresses
-                where !own.Address.IsIPv6LinkLocal   // every card that comes up gives itself one
+                where !own.Address.IsIPv6LinkLocal   // Every interface that comes up assigns itself a link-local address.
                 select $"{own.Address} {string.Join(' ', properties.GatewayAddresses.Select(gateway => gateway.Address))}");
         }
         catch (NetworkInformationException)

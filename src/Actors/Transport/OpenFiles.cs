@@ -1,24 +1,27 @@
 namespace Hhs.Actors.Transport;
 
-/// <summary>Limit of files and sockets that the process may have open at a time.</summary>
-/// <remarks>Without a free one .NET cannot start a thread, and ends the process. So connections leave some to the store, to commands and to .NET.</remarks>
+/// <summary>The process's limit of open file descriptors, which counts both files and sockets.</summary>
+/// <remarks>
+/// Without a free descriptor, .NET cannot start a thread and terminates the process.
+/// So connections must leave some descriptors for the store, for commands and for the runtime.
+/// </remarks>
 internal static class OpenFiles
 {
-    /// <summary>What to do about a limit that is too low.</summary>
+    /// <summary>Advice for the user when the limit is too low.</summary>
     private const string Advice = "raise that with 'ulimit -n 4096', or LimitNOFILE= of a service";
 
-    /// <summary>With fewer a command ends in the middle.</summary>
+    /// <summary>The minimum limit for a command. With a lower limit, the command would fail partway through.</summary>
     public const int ForCommands = 128;
 
-    /// <summary>With fewer a node that listens does.</summary>
+    /// <summary>The minimum limit for a node that listens for connections.</summary>
     public const int ForNodes = 256;
 
-    /// <summary>The limit; null where there is none, or none is known.</summary>
+    /// <summary>The soft limit, or null if it is unlimited or unknown.</summary>
     public static int? Max
     {
         get
         {
-            // Each command asks first of all: what this calls has to be loaded for it.
+            // Every command reads this property first, so each API used below adds loading time to every start.
             string limits = File.Exists(Limits) ? File.ReadAllText(Limits) : "";
             int at = limits.IndexOf(Name, StringComparison.Ordinal);
             if (at < 0) return null;
@@ -27,22 +30,22 @@ internal static class OpenFiles
         }
     }
 
-    /// <summary>Refuses to begin what would not get far.</summary>
-    /// <exception cref="IOException">Fewer files can be open than are needed.</exception>
+    /// <summary>Throws if the limit is below the given count, so that the process fails early instead of partway through.</summary>
+    /// <exception cref="IOException">The limit of open files is too low.</exception>
     public static void Require(int count)
     {
         if (Max < count) throw new IOException(TooFew(count));
     }
 
-    /// <summary>What to say where fewer files can be open than are needed.</summary>
+    /// <summary>Returns the error message for a limit that is below the required count.</summary>
     public static string TooFew(int count) => $"only {Max} files can be open at a time, and at least {count} are needed: {Advice}";
 
-    /// <summary>Bounds that leave enough files for the rest.</summary>
-    /// <param name="limits">The bounds of the settings.</param>
-    /// <param name="warn">Told of lower ones.</param>
+    /// <summary>Returns the connection limits, lowered if necessary to leave enough file descriptors for the rest of the process.</summary>
+    /// <param name="limits">The configured limits.</param>
+    /// <param name="warn">Called with a warning if the limits were lowered.</param>
     public static ConnectionLimits Bound(ConnectionLimits limits, Action<string> warn)
     {
-        // As many again can be on their way in.
+        // Halve the count, because the same number of connections can be waiting for their WebSocket upgrade.
         int most = Math.Max(LeastConnections, ((Max ?? int.MaxValue) - Reserve) / 2);
         if (limits.InboundMax <= most) return limits;
         warn($"No more than {most} connections are taken at a time, instead of {limits.InboundMax}: only {Max} files can be open; {Advice}");
@@ -51,6 +54,6 @@ internal static class OpenFiles
 
     private const string Limits = "/proc/self/limits";
     private const string Name = "Max open files";
-    private const int Reserve = 300;   // a node without connections has up to 250
+    private const int Reserve = 300;   // A node without connections uses up to 250 descriptors.
     private const int LeastConnections = 8;
 }

@@ -5,24 +5,27 @@ using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Addresses of this machine.</summary>
+/// <summary>Queries the IP addresses of this machine.</summary>
 internal static class OwnAddress
 {
-    /// <summary>This machine's end of a connection.</summary>
+    /// <summary>Returns the local IP address of a connected socket.</summary>
     public static IPAddress Of(Socket socket) => ((IPEndPoint)socket.LocalEndPoint!).Address;
 
-    /// <summary>The networks that the machine is in at present, each by its own address there.</summary>
+    /// <summary>Returns the networks that this machine is in now, each as the machine's own address and the prefix length. Omits loopback.</summary>
     public static IReadOnlyList<AddressRange> Networks() =>
     [
         .. from card in NetworkInterface.GetAllNetworkInterfaces()
            where card.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown && card.NetworkInterfaceType != NetworkInterfaceType.Loopback
            let properties = card.GetIPProperties()
            from own in properties.UnicastAddresses
-           orderby properties.GatewayAddresses.Count == 0, own.Address.AddressFamily   // those of containers and the like come last
+           // Interfaces without a gateway, such as container bridges, come last.
+           orderby properties.GatewayAddresses.Count == 0, own.Address.AddressFamily
            select new AddressRange(own.Address.GetAddressBytes(), own.PrefixLength),
     ];
 
-    /// <summary>Whether the machine has an address at present. The system is asked: no list of interfaces has all that may be used.</summary>
+    /// <summary>
+    /// Returns whether this machine currently has the address. Tests it by binding a socket, because the interface list omits some usable addresses.
+    /// </summary>
     public static bool Has(IPAddress address)
     {
         if (address.IsIPv4MappedToIPv6) address = address.MapToIPv4();

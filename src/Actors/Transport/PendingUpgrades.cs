@@ -2,21 +2,23 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Queue of connections that have not asked for their upgrade to a WebSocket yet: when it is full, the oldest goes.</summary>
+/// <summary>Queue of connections that have not been upgraded to a WebSocket yet. When the queue is full, the oldest connection is aborted.</summary>
 /// <remarks>
-/// They have places of their own, so that whoever connects from many addresses and asks for nothing takes none of those who do, and is
-/// soon gone. Callable from any thread.
+/// These connections have their own limit. A client that opens idle connections from many addresses therefore takes no slots from upgraded
+/// connections, and its connections are soon evicted. This class is thread-safe.
 /// </remarks>
-/// <param name="max">How many may wait.</param>
+/// <param name="max">The maximum number of waiting connections.</param>
 internal sealed class PendingUpgrades(int max)
 {
-    private readonly LinkedList<ConnectionContext> _waiting = new();   // the oldest first
+    private readonly LinkedList<ConnectionContext> _waiting = new();   // The oldest connection is first.
     private readonly Lock _lock = new();
 
-    /// <summary>How many may wait at a listener of so many connections: as many as all that it takes, should they come at once.</summary>
+    /// <summary>
+    /// Returns the queue size for a listener. The size is at least the listener's connection limit, because all clients may connect at once.
+    /// </summary>
     public static int MaxFor(ConnectionLimits limits) => Math.Max(16, limits.InboundMax);
 
-    /// <summary>A connection has come; to be followed by <see cref="Leave"/>.</summary>
+    /// <summary>Adds a new connection. Call <see cref="Leave"/> with the result later.</summary>
     public LinkedListNode<ConnectionContext> Enter(ConnectionContext connection)
     {
         ConnectionContext? oldest = null;
@@ -34,7 +36,7 @@ internal sealed class PendingUpgrades(int max)
         return place;
     }
 
-    /// <summary>It has asked, or ended. More than once is harmless.</summary>
+    /// <summary>Removes a connection that was upgraded or has ended. May be called more than once.</summary>
     public void Leave(LinkedListNode<ConnectionContext> place)
     {
         lock (_lock) if (place.List is not null) _waiting.Remove(place);

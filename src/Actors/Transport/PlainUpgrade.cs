@@ -6,17 +6,16 @@ using System.Text;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Request for a WebSocket over TCP without TLS.</summary>
+/// <summary>Client side of the WebSocket opening handshake, for TCP without TLS.</summary>
 /// <remarks>
-/// ClientWebSocket makes one, too, and brings a whole HTTP client: its code takes longer to get ready than all else that a dial does.
-/// Source: RFC 6455, section 4.
+/// ClientWebSocket could do the same, but it loads a whole HTTP client, which takes longer than all the rest of a dial. Source: RFC 6455, section 4.
 /// </remarks>
 internal static class PlainUpgrade
 {
-    /// <summary>A connection on which the WebSocket's frames come next.</summary>
-    /// <exception cref="SocketException">Nobody can be reached there.</exception>
+    /// <summary>Connects and performs the handshake. Returns the stream, positioned at the first WebSocket frame.</summary>
+    /// <exception cref="SocketException">The address is unreachable.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    /// <exception cref="WebSocketException">Who listens there speaks no WebSocket, or wants none.</exception>
+    /// <exception cref="WebSocketException">The server does not support WebSockets, or refused the upgrade.</exception>
     public static async Task<NetworkStream> DialAsync(Uri address, CancellationToken cancel)
     {
         var stream = await ConnectAsync(address.IdnHost, address.Port, cancel).ConfigureAwait(false);
@@ -36,8 +35,8 @@ internal static class PlainUpgrade
         }
     }
 
-    /// <summary>A TCP connection.</summary>
-    /// <exception cref="SocketException">Nobody can be reached there.</exception>
+    /// <summary>Opens a TCP connection.</summary>
+    /// <exception cref="SocketException">The address is unreachable.</exception>
     public static async Task<NetworkStream> ConnectAsync(string host, int port, CancellationToken cancel) =>
         new(await HappyEyeballs.ConnectAsync(host, port, static socket => socket.NoDelay = true, cancel).ConfigureAwait(false), ownsSocket: true);
 
@@ -52,7 +51,7 @@ internal static class PlainUpgrade
         line.Split(':', 2) is [var name, var value] && name.Equals("Sec-WebSocket-Accept", StringComparison.OrdinalIgnoreCase)
             && value.Trim() == Convert.ToBase64String(SHA1.HashData(Encoding.ASCII.GetBytes(key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")));
 
-    // Byte by byte: what comes behind is the WebSocket's.
+    // Read one byte at a time, because the bytes after the HTTP header belong to the WebSocket.
     private static async Task<string[]> ReadHeadAsync(NetworkStream stream, CancellationToken cancel)
     {
         byte[] head = new byte[HeadBytesMax];

@@ -2,8 +2,10 @@ using Akka.Configuration;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Certificate files that are renewed under a running node, and their contents as last read.</summary>
-/// <remarks>Files that cannot be used are read again at each use: mending their owner or rights does not change their times.</remarks>
+/// <summary>Cache of certificate files, which reloads them when they are renewed while the node runs.</summary>
+/// <remarks>
+/// After a failed reload, the files are read again on every use, because fixing their owner or permissions does not change their timestamps.
+/// </remarks>
 internal sealed class RenewedFiles<T>
 {
     private readonly string[] _files;
@@ -14,10 +16,12 @@ internal sealed class RenewedFiles<T>
     private T _inUse;
     private string? _trouble;
 
-    /// <summary>Reads them for the first time, and throws what that throws.</summary>
-    /// <param name="files">Their paths, the certificate's first.</param>
-    /// <param name="read">Reads them. Throws a <see cref="TransportException"/> or <see cref="ConfigurationException"/> that says what is wrong.</param>
-    /// <param name="warn">Told once why a renewal cannot be used, and then that it is in use.</param>
+    /// <summary>Reads the files for the first time. Any exception from that read is passed to the caller.</summary>
+    /// <param name="files">The paths of the files, with the certificate first.</param>
+    /// <param name="read">
+    /// Reads the files. Throws a <see cref="TransportException"/> or <see cref="ConfigurationException"/> that describes the problem.
+    /// </param>
+    /// <param name="warn">Called once with the reason why renewed files cannot be used, and again when the files are finally in use.</param>
     public RenewedFiles(string[] files, Func<T> read, Action<string>? warn)
     {
         (_files, _read, _warn) = (files, read, warn);
@@ -25,7 +29,7 @@ internal sealed class RenewedFiles<T>
         _inUse = read();
     }
 
-    /// <summary>The contents for a connection that begins now: the newest that could be used.</summary>
+    /// <summary>Returns the newest usable contents, for a new connection. Reloads the files first if they have changed.</summary>
     public T Current()
     {
         lock (_lock)
@@ -55,7 +59,7 @@ internal sealed class RenewedFiles<T>
 
     private Stamp[] Written() => [.. _files.Select(StampOf)];
 
-    // Certbot and Kubernetes renew by pointing a link at other files, whose times may be the same.
+    // Include the resolved path, because Certbot and Kubernetes renew by pointing a symbolic link at other files, whose timestamps may be the same.
     private static Stamp StampOf(string file)
     {
         try
@@ -65,7 +69,7 @@ internal sealed class RenewedFiles<T>
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return default;   // reading it says what is wrong
+            return default;   // Reading the file will report the error.
         }
     }
 

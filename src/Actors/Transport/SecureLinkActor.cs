@@ -7,38 +7,40 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>One connection to a tracker or to a relay's doors, either end: whole messages over a <see cref="SecureLink"/>, without any mux.</summary>
-/// <remarks>Phases: Handshaking, Secured, Closing. Source: docs/protocol/trackers.md, docs/protocol/relayed-connections.md.</remarks>
+/// <summary>
+/// Base actor for either end of a connection to a tracker or a blind relay. Exchanges whole messages over a <see cref="SecureLink"/>, without multiplexing.
+/// </summary>
+/// <remarks>The phases are Handshaking, Secured and Closing. Source: docs/protocol/trackers.md, docs/protocol/relayed-connections.md.</remarks>
 internal abstract class SecureLinkActor : HandlerActor, IWithTimers
 {
     private readonly ActorNote _note;
     private IFrameConnection? _connection;
     private SecureLink? _link;
 
-    /// <param name="purpose">What it is for, in a line.</param>
+    /// <param name="purpose">A one-line description of the actor's job, for diagnostics.</param>
     protected SecureLinkActor(string purpose) => _note = ActorNote.Begin(Context, purpose);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>Why the link ends, once that is known; null if the remote closed it without a fault.</summary>
+    /// <summary>The reason why the connection is ending. Null while it is open, and if it was closed normally.</summary>
     protected Reject? Ending { get; private set; }
 
-    /// <summary>What the transport said when the remote closed the connection.</summary>
+    /// <summary>The reason that the transport reported when the remote closed the connection.</summary>
     protected string ClosedBecause { get; private set; } = "closed by the remote";
 
-    /// <summary>Whether the remote has sent anything.</summary>
+    /// <summary>True once a frame has been received from the remote.</summary>
     protected bool HasHeard { get; private set; }
 
-    /// <summary>Whether nothing can come from the remote any more: see <see cref="IFrameConnection.IsStranded"/>.</summary>
+    /// <summary>True if this machine has lost the connection's local address: see <see cref="IFrameConnection.IsStranded"/>.</summary>
     protected bool IsStranded => _connection?.IsStranded == true;
 
-    /// <summary>The remote is known, and may be spoken to.</summary>
+    /// <summary>Called when the handshake has authenticated the remote. Messages can be sent from now on.</summary>
     protected abstract void OnSecured(VerifiedPeer remote);
 
-    /// <summary>The remote said something. Its bytes are not kept after the call.</summary>
+    /// <summary>Called for each message from the remote. The bytes are valid only during the call.</summary>
     protected abstract void OnMessage(ReadOnlySpan<byte> message);
 
-    /// <summary>What else the link takes while it is open.</summary>
+    /// <summary>Registers additional message handlers for the time while the connection is open.</summary>
     protected virtual void ReceiveMore() { }
 
     protected override void PostStop()
@@ -62,10 +64,10 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
         CarryOut();
     }
 
-    /// <summary>The remote may be silent from now on.</summary>
+    /// <summary>Cancels the deadline, so that the remote may stay idle without being disconnected.</summary>
     protected void Stay() => Timers.Cancel(SessionTimer.Deadline);
 
-    /// <summary>Closes after what was said has been sent.</summary>
+    /// <summary>Records the reason, and closes the connection after the queued messages have been sent.</summary>
     protected void End(Reject why)
     {
         if (Ending is not null) return;
@@ -92,7 +94,7 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
             else if (!isKnown && _link.Remote is { } remote)
             {
                 _note.Phase = "Secured";
-                _link.ArmDeadline(TimeSpan.MaxValue);   // for the first message, as long as for all of the handshake
+                _link.ArmDeadline(TimeSpan.MaxValue);   // The first message gets the same timeout as the whole handshake.
                 OnSecured(remote);
             }
             CarryOut();
@@ -115,7 +117,7 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
     private void Closing()
     {
         Receive<ConnectionClosed>(_ => Context.Stop(Self));
-        ReceiveAny(_ => { });   // whatever is still under way comes too late
+        ReceiveAny(_ => { });   // All other messages arrive too late, and are ignored.
     }
 
     private void CarryOut()
@@ -127,7 +129,7 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
                 case SessionEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
                 case SessionEffect.Close(var why, _): End(why); break;
                 case SessionEffect.Send(var frame, _, _): _connection!.Send(frame); break;
-                default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+                default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
             }
         }
     }

@@ -5,15 +5,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>The certificate that a listener shows, from PEM files; a renewal is taken up by the next connection.</summary>
+/// <summary>TLS certificate of a listener, loaded from PEM files. After a renewal, the next connection uses the new certificate.</summary>
 internal sealed class ServerCertificate
 {
     private readonly string _certificate, _key;
     private readonly RenewedFiles<SslServerAuthenticationOptions> _files;
 
-    /// <param name="tls">Names the files.</param>
-    /// <param name="warn">Told of a renewal that cannot be used.</param>
-    /// <exception cref="TransportException">There is no certificate, or it cannot be used.</exception>
+    /// <param name="tls">The settings with the paths of the files.</param>
+    /// <param name="warn">Called with a warning if a renewed certificate cannot be used.</param>
+    /// <exception cref="TransportException">No certificate is configured, or the certificate cannot be used.</exception>
     public ServerCertificate(TlsSettings tls, Action<string>? warn)
     {
         _certificate = tls.Certificate ?? throw new TransportException(
@@ -22,7 +22,9 @@ internal sealed class ServerCertificate
         _files = new([_certificate, _key], Read, warn);
     }
 
-    /// <summary>The names and IP addresses that the certificate is for, without wildcards; none if it cannot be read.</summary>
+    /// <summary>
+    /// Returns the DNS names and IP addresses in the certificate, except wildcard names. Returns an empty list if the certificate cannot be read.
+    /// </summary>
     public static IReadOnlyList<string> NamesIn(TlsSettings tls)
     {
         if (tls.Certificate is null) return [];
@@ -35,11 +37,11 @@ internal sealed class ServerCertificate
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            return [];   // the listener says why
+            return [];   // The listener reports the error.
         }
     }
 
-    /// <summary>What TLS needs for a connection that begins now.</summary>
+    /// <summary>Returns the TLS options for a new connection.</summary>
     public SslServerAuthenticationOptions Current() => _files.Current();
 
     private SslServerAuthenticationOptions Read()
@@ -47,7 +49,7 @@ internal sealed class ServerCertificate
         try
         {
             var own = X509Certificate2.CreateFromPemFile(_certificate, _key);
-            // Windows cannot use a key that lives in memory only.
+            // TLS on Windows cannot use a private key that exists only in memory.
             if (OperatingSystem.IsWindows()) own = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
             var chain = new X509Certificate2Collection();
             chain.ImportFromPemFile(_certificate);

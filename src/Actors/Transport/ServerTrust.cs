@@ -5,13 +5,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Judges the certificate of the server of one dial: by the system's authorities, and by those of a file of ours.</summary>
+/// <summary>Validates the server's certificate for one outbound connection, against the system's certificate authorities and an optional CA file.</summary>
 internal sealed class ServerTrust
 {
     private readonly X509Certificate2Collection _authorities = [];
     private readonly string _host;
 
-    /// <exception cref="TransportException">The file of authorities cannot be read.</exception>
+    /// <exception cref="TransportException">The CA file cannot be read, or contains no certificate.</exception>
     public ServerTrust(string host, string? authorities)
     {
         _host = host;
@@ -27,13 +27,13 @@ internal sealed class ServerTrust
         if (_authorities.Count == 0) throw new TransportException($"the file of hhs.transport.tls.ca, {authorities}, has no certificate in PEM");
     }
 
-    /// <summary>Why the certificate was refused and what to do; null when it was not.</summary>
+    /// <summary>The reason why the certificate was rejected, with a remedy. Null if it was not rejected.</summary>
     public string? Refusal { get; private set; }
 
     public SslClientAuthenticationOptions Options() => new()
     {
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        // A certificate can name addresses to fetch more from: a stranger's must not make us call anywhere.
+        // Disable downloads: a certificate can contain URLs, and an untrusted server must not make this node request them.
         CertificateChainPolicy = Policy(),
         RemoteCertificateValidationCallback = (_, certificate, chain, errors) => (Refusal = Judge(certificate as X509Certificate2, chain, errors)) is null,
     };

@@ -2,10 +2,10 @@ using System.Net.WebSockets;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Reader of a WebSocket that finds out when the remote is gone without a word.</summary>
+/// <summary>WebSocket reader that detects when the remote has stopped responding without closing the connection.</summary>
 /// <remarks>
-/// The WebSocket pings. Its pongs wait behind frames that we do not read while those before are processed, so silence counts only
-/// while we read. Looks are counted, and no clock is read: a machine that slept, or was too busy to read, does not take others for gone.
+/// The WebSocket sends pings. Its pongs queue behind unread frames while reading is paused, so silence counts only during a read.
+/// The class counts timer ticks instead of reading a clock, so that a machine that was suspended or overloaded does not mistake its peers for dead.
 /// </remarks>
 internal sealed class SilenceWatch : IDisposable
 {
@@ -17,14 +17,15 @@ internal sealed class SilenceWatch : IDisposable
     private long _reads, _readsBefore;
     private int _silentLooks;
 
-    /// <param name="socket">The WebSocket.</param>
-    /// <param name="bytes">What is under it.</param>
-    /// <param name="keepAlive">How often it pings.</param>
-    /// <param name="gone">Called when it answers no more.</param>
+    /// <param name="socket">The WebSocket to read from.</param>
+    /// <param name="bytes">The stream underneath the WebSocket.</param>
+    /// <param name="keepAlive">The WebSocket's ping interval.</param>
+    /// <param name="gone">Called on a timer thread when the remote has stopped responding.</param>
     public SilenceWatch(WebSocket socket, WatchedStream bytes, TimeSpan keepAlive, Action gone)
     {
         (_socket, _bytes, _gone) = (socket, bytes, gone);
-        // A ping comes after the interval and up to a quarter of it or a second, and its answer has the interval: five looks are more than that.
+        // A ping is sent after one interval, plus a delay of up to a quarter interval or one second. Its pong may take another interval.
+        // Five checks together last longer than that.
         var lookEvery = (keepAlive / 2) + TimeSpan.FromMilliseconds(250);
         _timer = new(_ => Look(), null, lookEvery, lookEvery);
     }

@@ -3,16 +3,16 @@ using System.Net.Sockets;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Origin of a connection, as far as it tells those apart that are not one and the same.</summary>
+/// <summary>Source of a connection, reduced to the host and network by which quotas are applied.</summary>
 /// <remarks>
-/// A host is an IPv4 address or an IPv6 /64, which one machine can fill alone; a network is what one customer can have without
-/// effort: a /24, or an IPv6 /48. Behind a proxy everybody is one host.
+/// A host is an IPv4 address or an IPv6 /64, because one machine can use a whole /64.
+/// A network is an IPv4 /24 or an IPv6 /48, which one customer can easily obtain. All clients of an untrusted proxy count as one host.
 /// </remarks>
-/// <param name="Host">What requests are counted by.</param>
-/// <param name="Network">What a full place is shared out between.</param>
+/// <param name="Host">The key by which requests are rate-limited.</param>
+/// <param name="Network">The key by which scarce capacity is shared fairly.</param>
 internal readonly record struct SourceAddress(string Host, string Network)
 {
-    /// <summary>Reads a connection's remote address, such as <c>127.0.0.1:4000</c>; what is no IP address stands for itself.</summary>
+    /// <summary>Parses a remote address such as <c>127.0.0.1:4000</c>. A host that is not an IP address serves as both the host and the network.</summary>
     public static SourceAddress Of(string remote)
     {
         int port = remote.LastIndexOf(':');

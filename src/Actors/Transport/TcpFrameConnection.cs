@@ -5,24 +5,24 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Frames over the bytes of a TCP connection: each after its length, four bytes, big-endian.</summary>
-/// <param name="socket">Connected.</param>
+/// <summary>Frame connection over TCP. Each frame is prefixed with its length as four big-endian bytes.</summary>
+/// <param name="socket">The connected socket.</param>
 /// <param name="remote">See <see cref="Remote"/>.</param>
-/// <param name="limits">Bounds.</param>
-/// <param name="ended">Told at the end, of a connection that came in; null for one that was dialled.</param>
+/// <param name="limits">The limits of the connection.</param>
+/// <param name="ended">Called when an inbound connection has ended. Null for an outbound connection.</param>
 internal sealed class TcpFrameConnection(Socket socket, string remote, ConnectionLimits limits, Action<TcpFrameConnection>? ended) : FramePump(limits)
 {
     private readonly int _frameBytesMax = limits.FrameBytesMax;
     private readonly TimeSpan _patience = limits.RequestTimeout;
     private readonly NetworkStream _stream = new(socket);
     private CancellationTokenSource? _hurry;
-    private bool _isSilent = ended is not null;   // whoever comes in speaks first, and soon
+    private bool _isSilent = ended is not null;   // On an inbound connection, the client must send first, within the timeout.
 
-    // What has arrived and was not used: small frames come together.
+    // Buffers received bytes that have not been parsed yet, because one read can return several small frames.
     private readonly byte[] _arrived = new byte[ArrivedBytes];
     private int _used, _filled;
 
-    // Frames that go out together.
+    // Collects frames, so that one write sends them together.
     private byte[] _batch = new byte[BatchKept];
     private int _batched;
 
@@ -53,8 +53,8 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
         }
     }
 
-    // What is announced costs nothing until it is here: the buffer grows with what has arrived. A remote that dawdles may take
-    // the request timeout for each part of a frame, so that a long frame has time on a slow line, and none has for ever.
+    // The buffer grows only as bytes arrive, so a large length prefix alone costs little memory.
+    // The request timeout applies to each part of a frame. So a large frame can cross a slow link, but a stalled frame times out.
     private async ValueTask<byte[]> ReadAsync(int length)
     {
         byte[] bytes = new byte[Math.Min(length, PartBytes)];

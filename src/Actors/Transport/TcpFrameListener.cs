@@ -5,7 +5,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Listener for TCP connections: accepts as many as the limits allow, and ends them with itself.</summary>
+/// <summary>TCP listener. Accepts connections up to the limits, and closes them when it is disposed.</summary>
 internal sealed class TcpFrameListener : ITransportListener
 {
     private readonly Socket _socket;
@@ -16,10 +16,10 @@ internal sealed class TcpFrameListener : ITransportListener
     private readonly Task _accepting;
     private volatile bool _isClosed;
 
-    /// <param name="socket">Listens already.</param>
-    /// <param name="address">Where.</param>
-    /// <param name="limits">Bounds of each connection, and how many there may be.</param>
-    /// <param name="accepted">Takes each, not started.</param>
+    /// <param name="socket">A socket that is already listening.</param>
+    /// <param name="address">The address of that socket.</param>
+    /// <param name="limits">The limits of each connection, and the maximum number of connections.</param>
+    /// <param name="accepted">Receives each new connection, which has not been started.</param>
     public TcpFrameListener(Socket socket, Uri address, ConnectionLimits limits, Action<IFrameConnection> accepted)
     {
         (_socket, Address, _limits, _accepted, _quota) = (socket, address, limits, accepted, new(limits));
@@ -46,7 +46,7 @@ internal sealed class TcpFrameListener : ITransportListener
             }
             catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
             {
-                // The remote is gone already, or too many files are open: in a moment others get through.
+                // The remote has already disconnected, or too many files are open. Both are temporary, so retry after a short delay.
                 if (!_isClosed) await Task.Delay(AfterFailure).ConfigureAwait(false);
             }
         }

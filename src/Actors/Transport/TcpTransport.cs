@@ -4,15 +4,16 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Plain TCP, a frame after its length: four bytes, big-endian. Addresses: <c>tcp://host:port</c>.</summary>
+/// <summary>Plain TCP transport, for addresses of the form <c>tcp://host:port</c>. Each frame is prefixed with its length as four big-endian bytes.</summary>
 /// <remarks>
-/// For peers of our own kind without a browser or a proxy between: small frames cost less than over WebSocket. The port must be named.
-/// A remote that stops in the middle of a frame, or that connects and sends none, is closed after the request timeout.
+/// Use it between Hhs.Actors nodes when no browser or proxy is involved, because small frames cost less than over WebSocket.
+/// The address must include a port. A connection is closed after the request timeout if the remote stops in the middle of a frame, or
+/// connects and sends nothing.
 /// </remarks>
-/// <param name="limits">Bounds of each connection.</param>
+/// <param name="limits">The limits of each connection.</param>
 [EditorBrowsable(Never)] public sealed class TcpTransport(ConnectionLimits limits) : ITransport
 {
-    /// <summary>The same; the actor system is not needed any more.</summary>
+    /// <summary>Creates the transport. This overload remains for compatibility, and does not use the actor system.</summary>
     public TcpTransport(ActorSystem system, ConnectionLimits limits) : this(limits) => ArgumentNullException.ThrowIfNull(system);
 
     /// <inheritdoc/>
@@ -26,7 +27,7 @@ namespace Hhs.Actors.Transport;
         var socket = new Socket(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            ProbeIdle(socket);   // those that are accepted do as it does
+            ProbeIdle(socket);   // Accepted sockets inherit these options.
             socket.Bind(local);
             socket.Listen(Backlog);
         }
@@ -63,15 +64,15 @@ namespace Hhs.Actors.Transport;
         }
     }
 
-    // Notices a remote that is gone without a word.
+    // Enables TCP keep-alive, which detects a remote that has disappeared without closing the connection.
     private void ProbeIdle(Socket socket)
     {
-        int seconds = Math.Clamp((int)limits.KeepAlive.TotalSeconds, 1, 32_767);   // the most that Linux takes
+        int seconds = Math.Clamp((int)limits.KeepAlive.TotalSeconds, 1, 32_767);   // This is the maximum that Linux accepts.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / Probes));
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
-        socket.NoDelay = true;   // frames go out in batches anyway
+        socket.NoDelay = true;   // Nagle's algorithm is not needed, because frames are already sent in batches.
     }
 
     private const int Backlog = 256;

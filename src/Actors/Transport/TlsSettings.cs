@@ -1,19 +1,22 @@
 namespace Hhs.Actors.Transport;
 
-/// <summary>Certificates of <c>wss://</c>. HOCON: <c>hhs.transport.tls</c>.</summary>
+/// <summary>Certificate settings for <c>wss://</c>. HOCON: <c>hhs.transport.tls</c>.</summary>
 /// <remarks>
-/// Who a peer is, the handshake proves inside every connection: TLS is for passing proxies and for hiding metadata from the
-/// network, such as that HHS is spoken. A wrong or stolen certificate lets nobody pose as a peer.
+/// The handshake inside every connection authenticates the peer, so a wrong or stolen certificate does not allow impersonating a peer.
+/// TLS serves to pass through proxies and to hide metadata from the network, such as the use of the HHS protocol.
 /// </remarks>
 public sealed record TlsSettings
 {
-    /// <summary>PEM file of the server's certificate, followed by the intermediate ones; null if nothing listens on <c>wss://</c>.</summary>
-    /// <remarks>Read again when it or the key has changed, so that a renewal needs no restart.</remarks>
+    /// <summary>
+    /// The path of a PEM file with the server's certificate, followed by its intermediate certificates.
+    /// May be null if the node does not listen on <c>wss://</c>.
+    /// </summary>
+    /// <remarks>The file is reloaded when it or the key file changes, so a renewal needs no restart.</remarks>
     public string? Certificate { get; init; }
 
-    /// <summary>PEM file of its private key, not encrypted; null when it stands in the file of the certificate.</summary>
+    /// <summary>The path of a PEM file with the certificate's unencrypted private key. Null if the key is in the certificate file.</summary>
     public string? Key { get; init; }
 
-    /// <summary>PEM file of authorities that are trusted beside the system's when dialling; null for none.</summary>
+    /// <summary>The path of a PEM file with certificate authorities that outbound connections trust in addition to the system's. Null for none.</summary>
     public string? Ca { get; init; }
 }

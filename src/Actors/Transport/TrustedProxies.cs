@@ -7,7 +7,7 @@ using Overrides = Microsoft.AspNetCore.HttpOverrides;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Reverse proxies whose <c>X-Forwarded-For</c> is believed: the listed ones, and those on this machine.</summary>
+/// <summary>The reverse proxies whose <c>X-Forwarded-For</c> header is trusted: the configured proxies, and proxies on this machine.</summary>
 internal sealed class TrustedProxies
 {
     private readonly IReadOnlyList<IPNetwork> _listed;
@@ -15,15 +15,16 @@ internal sealed class TrustedProxies
 
     public TrustedProxies(IReadOnlyList<IPNetwork> listed)
     {
-        // The header is read from its end, through all listed proxies. A client may have written what stands before the first other address.
+        // The header is read from its end, past all listed proxies, up to the first other address.
+        // Earlier addresses are ignored, because the client may have forged them.
         var options = new ForwardedHeadersOptions { ForwardedHeaders = Overrides.ForwardedHeaders.XForwardedFor, ForwardLimit = listed.Count == 0 ? 1 : null };
         foreach (var network in listed) options.KnownIPNetworks.Add(network);
         (_listed, _headers) = (listed, new(_ => Task.CompletedTask, NullLoggerFactory.Instance, Options.Create(options)));
     }
 
-    /// <summary>Whether an address is a listed proxy's.</summary>
+    /// <summary>Returns whether the address belongs to a configured proxy.</summary>
     public bool Lists(IPAddress remote) => _listed.Any(network => network.Contains(remote));
 
-    /// <summary>Gives a request that came through a proxy the address of its client.</summary>
+    /// <summary>Replaces the remote address of a request from a trusted proxy with the address of the proxy's client.</summary>
     public void Forward(HttpContext context) => _headers.ApplyForwarders(context);
 }

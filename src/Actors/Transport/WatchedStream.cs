@@ -1,12 +1,12 @@
 namespace Hhs.Actors.Transport;
 
-/// <summary>The bytes under a WebSocket, and how often more of them were asked for.</summary>
-/// <remarks>That is done when those before have come, pongs among them, of which the WebSocket tells nobody.</remarks>
+/// <summary>Stream underneath a WebSocket that counts its read calls.</summary>
+/// <remarks>A new read starts only after the previous read has returned data. So the count also reveals pongs, which the WebSocket does not report.</remarks>
 internal sealed class WatchedStream(Stream inner) : Stream
 {
     private long _reads;
 
-    /// <summary>How many reads have begun.</summary>
+    /// <summary>The number of asynchronous reads that have started.</summary>
     public long Reads => Interlocked.Read(ref _reads);
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)

@@ -12,10 +12,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Kestrel by itself, for the servers of a node.</summary>
+/// <summary>Standalone Kestrel server for a node's listeners.</summary>
 /// <remarks>
-/// Without the host that usually is around it. That would take over Ctrl-C and SIGTERM, read appsettings.json and the environment of the program that the node
-/// lives in, and be taken for that program's own host by tools that look for one.
+/// It runs without the ASP.NET Core host. A host would take over Ctrl-C and SIGTERM, and would read the appsettings.json and environment of
+/// the app that embeds the node. Tools that search for a host would also mistake it for the app's own.
 /// </remarks>
 internal sealed class WebServer : IAsyncDisposable
 {
@@ -24,12 +24,12 @@ internal sealed class WebServer : IAsyncDisposable
 
     private WebServer(ServiceProvider services) => (_services, _server) = (services, services.GetRequiredService<IServer>());
 
-    /// <summary>The first address that it listens on, with the port really bound.</summary>
+    /// <summary>The first listening address, with the port that was actually bound.</summary>
     public Uri Address => new(_server.Features.Get<IServerAddressesFeature>()!.Addresses.First());
 
-    /// <summary>Listens; answers once it does.</summary>
-    /// <exception cref="IOException">An address is taken.</exception>
-    /// <exception cref="System.Net.Sockets.SocketException">An address is none of this machine's.</exception>
+    /// <summary>Starts the server. The task completes when the server is listening.</summary>
+    /// <exception cref="IOException">An address is in use.</exception>
+    /// <exception cref="System.Net.Sockets.SocketException">An address does not belong to this machine.</exception>
     public static async Task<WebServer> StartAsync(Action<KestrelServerOptions> configure, RequestDelegate answer)
     {
         var parts = new Parts();
@@ -49,7 +49,7 @@ internal sealed class WebServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Listens no more, and closes what is open after a second.</summary>
+    /// <summary>Stops listening, and aborts the connections that are still open after one second.</summary>
     public async ValueTask DisposeAsync()
     {
         using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1));
@@ -77,7 +77,7 @@ internal sealed class WebServer : IAsyncDisposable
         }
     }
 
-    // Kestrel's parts are public by their registration alone, which asks for a builder of a host. This one only collects them.
+    // Kestrel's services can be registered only through an IWebHostBuilder. This minimal builder just collects the registrations.
     private sealed class Parts : IWebHostBuilder
     {
         public ServiceCollection Services { get; } = [];
@@ -100,7 +100,7 @@ internal sealed class WebServer : IAsyncDisposable
 
         public IWebHostBuilder UseSetting(string key, string? value) => throw new UnreachableException();
 
-#pragma warning disable ASPDEPR008   // a member of the interface, which nobody calls
+#pragma warning disable ASPDEPR008   // The interface requires this obsolete member.
         public IWebHost Build() => throw new UnreachableException();
 #pragma warning restore ASPDEPR008
     }

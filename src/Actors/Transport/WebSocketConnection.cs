@@ -4,7 +4,8 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>One WebSocket: a frame is a message. Without the bytes under it, only the session's pings notice a silent remote.</summary>
+/// <summary>Frame connection over a WebSocket, with one frame in each WebSocket message.</summary>
+/// <remarks>If no underlying stream is given, only the session's own pings detect a remote that has stopped responding.</remarks>
 internal class WebSocketConnection(WebSocket socket, WatchedStream? bytes, string remote, ConnectionLimits limits) : FramePump(limits)
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -44,7 +45,8 @@ internal class WebSocketConnection(WebSocket socket, WatchedStream? bytes, strin
         }
         catch (WebSocketException failure) when (failure is { WebSocketErrorCode: WebSocketError.Faulted, InnerException: null })
         {
-            throw new FrameFaultException(RejectCode.Malformed, failure.Message, failure);   // else the network broke
+            // The remote sent invalid data. Other WebSocket exceptions mean that the network failed.
+            throw new FrameFaultException(RejectCode.Malformed, failure.Message, failure);
         }
     }
 

@@ -5,24 +5,24 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Request for a WebSocket that has not been answered yet.</summary>
+/// <summary>An inbound WebSocket upgrade request that has not been accepted or refused yet.</summary>
 internal sealed class WebSocketRequest(HttpContext context, Action accepted)
 {
-    /// <summary>The parts of its path.</summary>
+    /// <summary>The segments of the request's path.</summary>
     public string[] Path { get; } = (context.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Who asks, for logs and quotas: behind a trusted proxy, whom that names.</summary>
+    /// <summary>The client's address, for logs and quotas. Behind a trusted proxy, this is the address that the proxy forwarded.</summary>
     public string Remote { get; } = $"{new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort)}";
 
-    /// <summary>Whether a browser asks, for a web page. Programs send no origin.</summary>
+    /// <summary>True if the request has an Origin header, which means that it comes from a web page. Other clients send no origin.</summary>
     public bool IsOfPage => context.Request.Headers.Origin.Count > 0;
 
-    /// <summary>Whoever asked has gone.</summary>
+    /// <summary>A token that is cancelled when the client disconnects.</summary>
     public CancellationToken Gone => context.RequestAborted;
 
     public void Refuse(int status) => context.Response.StatusCode = status;
 
-    /// <summary>Grants it. The WebSocket lives only for as long as the request is being answered.</summary>
+    /// <summary>Accepts the upgrade. The WebSocket stays usable only until the request handler returns.</summary>
     public async Task<(WebSocket Socket, WatchedStream Bytes)> AcceptAsync()
     {
         var socket = await context.WebSockets.AcceptWebSocketAsync().ConfigureAwait(false);
@@ -30,7 +30,9 @@ internal sealed class WebSocketRequest(HttpContext context, Action accepted)
         return (socket, ((WatchedUpgrade)context.Features.GetRequiredFeature<IHttpUpgradeFeature>()).Stream!);
     }
 
-    /// <summary>For each request before the middleware for WebSockets, which takes the bytes of the connection from what it finds.</summary>
+    /// <summary>
+    /// Wraps the request's upgrade feature to capture the connection's stream. Call this before the WebSocket middleware, which reads that feature.
+    /// </summary>
     public static void Watch(HttpContext context) =>
         context.Features.Set<IHttpUpgradeFeature>(new WatchedUpgrade(context.Features.GetRequiredFeature<IHttpUpgradeFeature>()));
 

@@ -16,14 +16,14 @@ using Microsoft.Extensions.Options;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>WebSocket, one protocol message a binary message.</summary>
+/// <summary>WebSocket transport, which sends each protocol message as one binary WebSocket message.</summary>
 /// <remarks>
-/// Kestrel accepts; ClientWebSocket dials where TLS is needed, and <see cref="PlainUpgrade"/> elsewhere.
-/// Compression is not offered and not selected. Path, query and subprotocol are ignored, but for the paths of a relay's doors; text frames are
-/// taken as bytes, as the original does. Source: docs/protocol/transports.md.
+/// Kestrel accepts connections. Outbound connections use ClientWebSocket for TLS, and <see cref="PlainUpgrade"/> otherwise.
+/// Compression is neither offered nor accepted. Path, query and subprotocol are ignored, except for the paths of a blind relay.
+/// Text frames are treated as bytes, as in the TypeScript version. Source: docs/protocol/transports.md.
 /// </remarks>
-/// <param name="limits">Bounds of each connection.</param>
-/// <param name="tls">Certificates, for <c>wss://</c>; null for <c>ws://</c>.</param>
+/// <param name="limits">The limits of each connection.</param>
+/// <param name="tls">The certificate settings for <c>wss://</c>, or null for <c>ws://</c>.</param>
 [EditorBrowsable(Never)] public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls = null) : ITransport
 {
     private readonly HashSet<string> _refusedOrigins = [];
@@ -31,13 +31,17 @@ namespace Hhs.Actors.Transport;
     /// <inheritdoc/>
     public string Scheme => tls is null ? "ws" : "wss";
 
-    /// <summary>Socket that listens already, in the place of one at the address that is asked for; null for none. It stays the caller's.</summary>
+    /// <summary>
+    /// A socket that is already listening, to use instead of binding the requested address. Null to bind normally. The caller must dispose the socket.
+    /// </summary>
     internal Socket? Bound { get; init; }
 
-    /// <summary>Takes requests whose path is no peer's, from pages of any site; answers null for the others.</summary>
+    /// <summary>
+    /// Handler for special request paths, which runs before the origin check. Returns null if the request should become an ordinary peer connection.
+    /// </summary>
     internal Func<WebSocketRequest, Task?>? Paths { get; init; }
 
-    /// <summary>Told of a renewed certificate that cannot be used, and of a refused page, on the thread of a connection.</summary>
+    /// <summary>Receives warnings about an unusable renewed certificate or a refused web page. Called on a connection's thread.</summary>
     internal Action<string>? Warn { get; init; }
 
     /// <inheritdoc/>
@@ -54,9 +58,11 @@ namespace Hhs.Actors.Transport;
             {
                 kestrel.AddServerHeader = false;
                 kestrel.Limits.MaxConcurrentUpgradedConnections = limits.InboundMax;
-                kestrel.Limits.MaxConcurrentConnections = limits.InboundMax + PendingUpgrades.MaxFor(limits) + 16;   // some are on their way out
+                // The extra slots are for connections that are closing.
+                kestrel.Limits.MaxConcurrentConnections = limits.InboundMax + PendingUpgrades.MaxFor(limits) + 16;
                 kestrel.Limits.RequestHeadersTimeout = limits.RequestTimeout;
-                kestrel.Limits.KeepAliveTimeout = limits.RequestTimeout;   // counts from the first moment: a connection may not be held without a word
+                // This timeout starts on connecting, so a client cannot hold a connection without sending a request.
+                kestrel.Limits.KeepAliveTimeout = limits.RequestTimeout;
                 kestrel.Limits.MaxRequestBodySize = 0;
                 if (Bound is null) kestrel.Listen(ListenAddress.Of(address), address.Port, Serve);
                 else kestrel.ListenHandle((ulong)Bound.Handle, Serve);
@@ -120,7 +126,7 @@ namespace Hhs.Actors.Transport;
         socket.Options.CollectHttpResponseDetails = true;
         WatchedStream? bytes = null;
         IPAddress? local = null;
-        using var invoker = new HttpMessageInvoker(new SocketsHttpHandler   // once upgraded, the connection is the socket's own
+        using var invoker = new HttpMessageInvoker(new SocketsHttpHandler   // Safe to dispose: after the upgrade, the WebSocket owns the connection.
         {
             UseProxy = false, AllowAutoRedirect = false, UseCookies = false, SslOptions = trust.Options(),
             ConnectCallback = async (context, given) =>
@@ -145,7 +151,7 @@ namespace Hhs.Actors.Transport;
         return new WebSocketConnection(socket, bytes!, address.Authority, limits) { Local = local };
     }
 
-    // A relay's doors answer so, and a node behind a proxy.
+    // Explains the HTTP statuses that a blind relay, or a node behind a proxy, returns. Returns null for other statuses.
     internal static string? WordsOf(HttpStatusCode status) => status switch
     {
         HttpStatusCode.NotFound => "the peer behind this relay is offline: it has to run, and be connected to the relay",
@@ -174,12 +180,13 @@ namespace Hhs.Actors.Transport;
         {
             pending.Leave(place);
             if (counts) quota.Leave(remote);
-            // What never asks for a WebSocket is counted nowhere else.
+            // No other metric counts a connection that never requests a WebSocket.
             if (!connection.Items.ContainsKey(Asked)) SyncMetrics.ConnectionRefused("no WebSocket request");
         }
     }
 
-    // A listed proxy's connection counts for its client, which only the request names. Without that name it counts for the proxy.
+    // A connection from a listed proxy counts toward the quota of its client, whose address is known only from the request.
+    // If the request names no client, the connection counts toward the proxy's quota.
     private static async Task AdmitClientAsync(AddressQuota quota, TrustedProxies proxies, HttpContext context, RequestDelegate next)
     {
         bool counts = proxies.Lists(context.Connection.RemoteIpAddress ?? IPAddress.None);
@@ -217,7 +224,7 @@ namespace Hhs.Actors.Transport;
             await taken.ConfigureAwait(false);
             return;
         }
-        // Any page may open a WebSocket to this machine or its network. Browsers say whose page it is, and programs send no origin.
+        // Browsers let any page open a WebSocket to this machine or its network, so check the page's origin. Other clients send no origin.
         if (context.Request.Headers.Origin is { Count: > 0 } origin && !limits.Origins.Contains("*") && !limits.Origins.Contains($"{origin}"))
         {
             SyncMetrics.ConnectionRefused("a web page whose origin is not listed");
@@ -229,10 +236,11 @@ namespace Hhs.Actors.Transport;
         using var owned = socket;
         var connection = new WebSocketConnection(socket, bytes, request.Remote, limits) { Local = context.Connection.LocalIpAddress };
         accepted(connection);
-        await connection.Ended.ConfigureAwait(false);   // Kestrel keeps the socket only for as long as this request lives
+        await connection.Ended.ConfigureAwait(false);   // Kestrel closes the socket as soon as this handler returns.
     }
 
-    // A page is not told why it was refused, and dials again and again. Anybody can send an origin, so the log gets few, and printable ones.
+    // A page cannot see why it was refused, and reconnects repeatedly, so log each origin only once.
+    // The origin is untrusted input, so limit the number of origins and log only printable characters.
     private void WarnOnce(string origin)
     {
         string shown = string.Concat(origin.Take(OriginUnitsMax).Select(unit => unit is > ' ' and <= '~' ? unit : '?'));
@@ -247,7 +255,8 @@ namespace Hhs.Actors.Transport;
     private const string TooMany = "too many from one address";
     private static readonly object Asked = new(), Place = new();
 
-    // A WebSocket pings only if it has a time-out for pongs, too. That also runs while nothing is read, so it is out of the way here: see WebSocketConnection.
+    // A WebSocket sends pings only if it also has a pong timeout.
+    // That timeout would run even while reading is paused, so it is set very high, and WebSocketConnection detects dead peers instead.
     private static readonly TimeSpan JudgedByUs = TimeSpan.FromDays(20);
 
     private sealed class Listener(WebServer server, Uri address) : ITransportListener

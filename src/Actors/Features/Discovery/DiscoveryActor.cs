@@ -8,8 +8,13 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Actors.Discovery;
 
-/// <summary>Finds peers for every topic that is carried: asks the sources by priority, and has candidates dialled until there are enough.</summary>
-/// <remarks>One <see cref="TopicSwarm"/> a topic decides; while there is nobody to ask, none of them does anything.</remarks>
+/// <summary>
+/// Peer discovery for every topic that the node syncs.
+/// Queries the sources in order of priority, and has the mesh dial candidates until a topic has enough peers.
+/// </summary>
+/// <remarks>
+/// One <see cref="TopicSwarm"/> for each topic makes the decisions. The swarms stay inactive until a source is added, unless pool reuse is enabled.
+/// </remarks>
 internal sealed class DiscoveryActor : HandlerActor, IWithTimers
 {
     private readonly DiscoverySettings _settings;
@@ -65,10 +70,13 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
         Receive<Terminated>(gone => RemoveSource(gone.ActorRef));
     }
 
-    /// <summary>The sender is to be told what is carried, who joins and leaves it, and whom peers introduce; each as the session says it.</summary>
+    /// <summary>
+    /// Subscribes the sender to the node's list of topics, and to the joins, departures and introductions that sessions report.
+    /// Forwarded messages keep the session as their sender.
+    /// </summary>
     internal sealed record Follow;
 
-    /// <summary>How much to do for a topic from now on, carried or not.</summary>
+    /// <summary>Sets the mode of a topic. The topic does not have to be open yet.</summary>
     internal sealed record SetMode(ContentHash Topic, TopicMode Mode);
 
     private sealed record SwarmTick(ContentHash Topic);
@@ -83,7 +91,7 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
     private sealed class Sought(TopicSwarm swarm)
     {
         public TopicSwarm Swarm => swarm;
-        public HashSet<SwarmCandidate> Found { get; } = [];   // since the last question
+        public HashSet<SwarmCandidate> Found { get; } = [];   // The candidates found since the current search began.
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -142,7 +150,7 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
         if (CanAsk && !sought.Swarm.IsActive && _modes.GetValueOrDefault(topic) == TopicMode.Active) Advance(topic, new SwarmInput.Activated(Now));
     }
 
-    // Sources hear of the topics once when many are opened together.
+    // Delay the notification, so that the sources receive one message when many topics are opened together.
     private void CarriedChanged()
     {
         if (_carriedChanged) return;
@@ -196,7 +204,7 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
                 if (_settings.PoolReuse) _mesh.Tell(new MeshProtocol.OfferToPool(topic));
                 AskNext(topic, sought, int.MinValue);
                 break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 

@@ -5,23 +5,23 @@ namespace Hhs.Actors.Discovery;
 /// <summary>Settings for finding the peers of a topic. HOCON: <c>hhs.discovery</c>.</summary>
 public sealed record DiscoverySettings
 {
-    /// <summary>Whether peers that are connected for other topics are asked first. It tells them which topics we have in common interest.</summary>
+    /// <summary>Whether to ask already connected peers for a topic before querying the sources. This reveals the topic's id to those peers.</summary>
     public bool PoolReuse { get; init; }
 
-    /// <summary>How long sources of one priority may answer before those of the next are asked.</summary>
+    /// <summary>How long to wait for the sources of one priority before querying the sources of the next priority.</summary>
     public TimeSpan NextSourceAfter { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Sizes and paces of one topic's swarm.</summary>
+    /// <summary>The peer counts and intervals for the swarm of each topic.</summary>
     public SwarmSettings Swarm { get; init; } = SwarmSettings.Default;
 }
 
-/// <summary>Effort that a node makes for a topic.</summary>
+/// <summary>Discovery mode of a topic: whether the node searches for peers, and whether it serves the topic.</summary>
 public enum TopicMode
 {
-    /// <summary>Peers are looked for and dialled until there are enough, and whoever dials is let in.</summary>
+    /// <summary>The node searches for peers and dials them until it has enough. It also serves the topic to peers that connect.</summary>
     Active,
-    /// <summary>Nobody is looked for; whoever dials is let in.</summary>
+    /// <summary>The node does not search for peers, but serves the topic to peers that connect.</summary>
     Passive,
-    /// <summary>Nobody is looked for or let in: to peers the object is not here.</summary>
+    /// <summary>The node neither searches for peers nor serves the topic. To peers, the node appears not to have the object.</summary>
     Dormant,
 }

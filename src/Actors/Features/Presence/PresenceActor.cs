@@ -7,8 +7,10 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Carries out what the node's <see cref="PresenceMachine"/> decides. The mesh starts it when presence is first used.</summary>
-/// <remarks>Its links are the session actors. It speaks to no object, so it wakes none.</remarks>
+/// <summary>
+/// Presence actor of a node, which executes the effects of its <see cref="PresenceMachine"/>. The mesh starts it when presence is first used.
+/// </summary>
+/// <remarks>The machine's links are the session actors. This actor sends no messages to objects, so presence never reactivates a passivated object.</remarks>
 internal sealed class PresenceActor : HandlerActor, IWithTimers
 {
     private readonly PresenceMachine _machine;
@@ -31,17 +33,21 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
         Receive<PresenceRequest>(request => _machine.Asked(request, Now));
     }
 
-    /// <summary>Message of a session. It comes by way of the mesh, so that it finds the actor, or starts it.</summary>
+    /// <summary>
+    /// Base type of the messages from sessions. They are sent through the mesh, which forwards them and starts the presence actor if necessary.
+    /// </summary>
     public abstract record FromSession;
 
-    /// <summary>A frame has come. It counts against the connection's receive window until it is taken, which bounds this mailbox.</summary>
+    /// <summary>
+    /// A received presence frame. It counts against the connection's receive window until the callback is called, which bounds this actor's mailbox.
+    /// </summary>
     public sealed record Heard(PresenceFrame Frame, Action Taken) : FromSession;
 
     public sealed record Joined(ContentHash Object) : FromSession;
 
     public sealed record Left(ContentHash Object) : FromSession;
 
-    /// <summary>To the mesh: an object has presence from now on, or no more.</summary>
+    /// <summary>Notifies the mesh that an object has started or stopped using presence.</summary>
     public sealed record RoomChanged(ContentHash Object, bool IsOpen);
 
     private sealed record Tick;
@@ -65,7 +71,7 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
             case PresenceEffect.Opened(var id): Context.Parent.Tell(new RoomChanged(id, IsOpen: true)); break;
             case PresenceEffect.Send { Link: IActorRef session } send: session.Tell(send); break;
             case PresenceEffect.Show(var watcher, var people): watcher.Show(people); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 }

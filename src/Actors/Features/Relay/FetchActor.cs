@@ -5,7 +5,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Has one object opened, and tells the relay what came of it.</summary>
+/// <summary>Opens one object for the relay, which fetches it from peers if necessary, and reports the result to the relay.</summary>
 internal sealed class FetchActor : HandlerActor
 {
     public static Props Props(ContentHash id, IActorRef objects, TimeSpan patience) => Akka.Actor.Props.Create(() => new FetchActor(id, objects, patience));
@@ -14,13 +14,13 @@ internal sealed class FetchActor : HandlerActor
     {
         ActorNote.Begin(Context, "fetches an object that is to be hosted");
         objects.Tell(new ObjectsProtocol.Open(id));
-        SetReceiveTimeout(patience);   // a registry that has started over answers nothing
+        SetReceiveTimeout(patience);   // The timeout is needed because an object registry that has restarted never replies.
         Receive<ObjectProtocol.Status>(_ => End(id, true));
         Receive<ObjectProtocol.Refused>(_ => End(id, false));
         Receive<ReceiveTimeout>(_ => End(id, false));
     }
 
-    /// <summary>The object is here, or could not be had.</summary>
+    /// <summary>Result of a fetch. <c>IsHere</c> is true if the object was opened, and false if opening it failed or timed out.</summary>
     internal sealed record Ended(ContentHash Id, bool IsHere);
 
     private void End(ContentHash id, bool isHere)

@@ -5,10 +5,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Access of peers to this node's relay. For those that have none it is as if there were no relay.</summary>
-/// <param name="Actor">The relay.</param>
-/// <param name="Allowed">Key ids that may have objects hosted; null for all.</param>
-/// <param name="Stopped">Topics of hosted objects that have grown too large. The relay's desk writes them, and sessions read them.</param>
+/// <summary>Gives sessions access to this node's relay. To peers that are not allowed, the node behaves as if it had no relay.</summary>
+/// <param name="Actor">The node's <c>RelayDeskActor</c>, which forwards requests to the relay.</param>
+/// <param name="Allowed">The key ids that may have objects hosted, or null to allow every key.</param>
+/// <param name="Stopped">The topics of hosted objects that have exceeded a quota. The relay desk writes this set, and sessions read it.</param>
 internal sealed record RelayAccess(IActorRef Actor, ImmutableHashSet<KeyId>? Allowed, ConcurrentDictionary<string, bool> Stopped)
 {
     public bool Admits(KeyId key) => Allowed is null || Allowed.Contains(key);

@@ -18,14 +18,18 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Hosts what peers ask for: carries out what <see cref="RelayBook"/> decides, and keeps it over restarts.</summary>
+/// <summary>Relay that hosts the objects that peers ask for. Executes the decisions of its <see cref="RelayBook"/>, and saves them across restarts.</summary>
 /// <remarks>
-/// There is one, whatever the number of nodes.
-/// A request takes a place in the book at once and waits for its turn to be fetched from whoever asked. Hosted topics are passive: the
-/// relay looks for nobody and is found. The record of who asked is written before the object is, so that nothing is stored for nobody.
-/// Sessions, mesh and discovery are the business of the nodes' desks (<see cref="RelayDeskActor"/>).
-/// A person's home outlasts the retention while there is room: it is unused exactly when all devices are lost, and the recovery phrase leads nowhere else.
-/// Entries under way when an object met a bound are still stored, at most sync.pending-payload-bytes-max.
+/// <para>There is one relay actor, even in a cluster.
+/// Each node has a desk (<see cref="RelayDeskActor"/>), which connects the relay to that node's sessions, mesh and discovery.</para>
+/// <para>A request counts toward the quotas immediately, and then waits in a queue until the object is fetched from the requesting peer.
+/// The owner's record is written before the object, so that every stored object has an owner.
+/// Hosted topics are passive: peers find the relay, and the relay does not search for peers.</para>
+/// <para>An object is dropped when it has not been used for the retention period.
+/// A user's home object is retained longer while there is free space.
+/// It becomes unused exactly when all devices are lost, and then the recovery phrase depends on it.</para>
+/// <para>An object that exceeds a quota is no longer synced.
+/// Entries that were already in flight are still stored, up to sync.pending-payload-bytes-max.</para>
 /// </remarks>
 internal sealed class RelayActor : HandlerActor, IWithTimers
 {
@@ -36,12 +40,12 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly RecentRefusals _refusals = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly long _incarnation = Stopwatch.GetTimestamp();
-    private readonly Dictionary<IActorRef, long> _desks = [];   // and which changes each had been told by its last hello
+    private readonly Dictionary<IActorRef, long> _desks = [];   // Maps each desk to the number of changes that had been sent at its last Hello.
     private readonly Dictionary<ContentHash, Fetch> _fetches = [];
     private readonly Dictionary<ContentHash, Dictionary<IActorRef, int>> _users = [];
-    private readonly Dictionary<ContentHash, long> _dropping = [];   // and when that was said
+    private readonly Dictionary<ContentHash, long> _dropping = [];   // Maps each object that is being dropped to the timestamp of the drop request.
     private readonly Dictionary<ContentHash, DateTimeOffset> _saved = [];
-    private Queue<ContentHash>? _unread;   // objects that may name attachments, while they are being read
+    private Queue<ContentHash>? _unread;   // The objects that remain to be scanned for attachment references. Null if no scan is running.
     private (int Objects, long Bytes) _counted;
     private long _changes;
 
@@ -59,7 +63,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         {
             _book.Restore(hosted);
             _saved[hosted.Id] = hosted.LastUsed;
-            if (hosted.Bytes == 0) Add(hosted.Id, hosted.Owner, null);   // was being fetched, and may be under way still
+            if (hosted.Bytes == 0) Add(hosted.Id, hosted.Owner, null);   // The fetch was unfinished when the relay stopped, and may still be running.
         }
         Receive<RelayDeskProtocol.Hello>(OnHello);
         Receive<RelayDeskProtocol.Asked>(OnAsked);
@@ -97,14 +101,17 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>Who may have objects hosted; null for all.</summary>
+    /// <summary>Returns the keys that may have objects hosted, or null if every key may.</summary>
     public static ImmutableHashSet<KeyId>? Allowed(RelaySettings settings) => settings.Allow.Count == 0 ? null : [.. settings.Allow];
 
-    /// <summary>How much a node is to do for a hosted object as long as nothing else is said.</summary>
+    /// <summary>Returns the initial topic mode of a hosted object, which applies until the relay sends another mode.</summary>
     public static TopicMode ModeOf(HostedObject hosted, RelaySettings settings) =>
         RelayBook.IsTooLarge(hosted, settings.Quotas) ? TopicMode.Dormant : TopicMode.Passive;
 
-    /// <summary>To whom a hosted object is offered; null leaves its audience as it is. The operator's 'hhs offer' takes precedence.</summary>
+    /// <summary>
+    /// Returns the allow list for a hosted object, or null to leave its allow list unchanged.
+    /// A list that the operator has set with 'hhs offer' takes precedence.
+    /// </summary>
     public static MeshProtocol.SetPolicy? PolicyOf(ContentHash id, IJournal journal, RelaySettings settings) =>
         !settings.IsPrivate || journal.TryGetSetting(StoreKeys.Audience + id, out _) ? null : new(id, new(Allowed(settings)));
 
@@ -129,7 +136,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             told = long.MaxValue;
         }
         Sender.Tell(new RelayDeskProtocol.Welcome(_incarnation));
-        // What was said before its last hello has arrived by now, or is lost.
+        // Changes that were sent before the desk's previous Hello have either arrived by now or are lost. If any are missing, send the full list.
         if (hello.Known < told)
         {
             var modes = _book.Hosted
@@ -162,7 +169,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         StartFetches();
     }
 
-    // An object that a hosted one is judged by counts for the same key, or nested references would be a way around the quotas.
+    // A dependency of a hosted object counts toward the quota of the same owner. Otherwise nested references could bypass the quotas.
     private void OnFollow(RelayDeskProtocol.Follow follow)
     {
         bool isHostedAlready = _book.Find(follow.Id) is not null && !_fetches.ContainsKey(follow.Id);
@@ -176,7 +183,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         StartFetches();
     }
 
-    // Stored, and not for somebody else.
+    // Returns whether the object is the operator's own: stored on this node, but not hosted for a peer.
     private bool IsOurs(ContentHash id) => _book.Find(id) is null && !_dropping.ContainsKey(id) && _setup.Journal.BytesOf(id) > 0;
 
     private Fetch? TryAsk(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
@@ -221,7 +228,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             Change(id, TopicMode.Passive);
             Context.ActorOf(FetchActor.Props(id, _objects, _setup.FetchTimeout + AnswerWithin));
             foreach (var follower in fetch.Followers) _objects.Tell(new ObjectsProtocol.Follow(id), follower);
-            // Whoever has an object has what it is judged by.
+            // Peers that have an object also have its dependencies, so ask those peers.
             if (fetch.By is { } by) TellDesks(new RelayDeskProtocol.Wanted(id, by));
         }
     }
@@ -236,7 +243,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             RelayMetrics.Requested("accepted");
             OnGrew(ended.Id, _setup.Journal.BytesOf(ended.Id));
         }
-        else if (_setup.Journal.BytesOf(ended.Id) == 0)   // else it is here, and only could not be woken
+        else if (_setup.Journal.BytesOf(ended.Id) == 0)   // If it has bytes, the object is stored, and only its activation failed.
         {
             RelayMetrics.Requested("missing");
             _book.Forget(ended.Id);
@@ -265,7 +272,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnUsers(RelayDeskProtocol.Users users)
     {
-        if (!_desks.ContainsKey(Sender)) return;   // it would not be heard to go
+        if (!_desks.ContainsKey(Sender)) return;   // An unknown desk is not watched, so its counts would never be removed.
         if (users.IsAll)
         {
             var usedBefore = _users.Where(u => u.Value.ContainsKey(Sender)).Select(u => u.Key);
@@ -285,7 +292,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         LookAtDeclined(id);
     }
 
-    // Whoever has it fetched uses it, too.
+    // A pending fetch counts as one user.
     private void CountUsers(ContentHash id)
     {
         int peers = _users.TryGetValue(id, out var users) ? users.Values.Sum() : 0;
@@ -301,7 +308,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         var stop = _book.Grew(id, bytes, Now);
         Count();
         if (stop is not { } bound) return;
-        // What nobody uses makes room first.
+        // First try to free space by dropping unused objects.
         if (bound != RelayStop.ObjectBytes && Sweep()) return;
         if (_book.Find(id) is { Pieces: not null } attachment)
         {
@@ -319,7 +326,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             OnSweep();
             var homes = _book.MakeRoomFor(id, Now);
             foreach (var home in homes) Drop(home);
-            if (homes.Count > 0) OnSweep();   // carries again what has room now
+            if (homes.Count > 0) OnSweep();   // The second sweep resumes the objects that fit now.
             return _book.Find(id) is { Stopped: null };
         }
     }
@@ -335,7 +342,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         var now = Now;
         foreach (var id in _users.Keys) _book.Used(id, now);
-        foreach (var own in new KeptRecords(_setup.Journal).All()) _book.Used(own.Id, now);   // attachments of the operator's own objects
+        // Attachments of the operator's own objects are always in use.
+        foreach (var own in new KeptRecords(_setup.Journal).All()) _book.Used(own.Id, now);
         foreach (var id in _book.Due(now))
         {
             _book.Forget(id);
@@ -343,7 +351,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         }
         foreach (var id in _book.Resume()) Change(id, TopicMode.Passive);
         foreach (var hosted in _book.Hosted) LookAtDeclined(hosted.Id);
-        // One that nobody has answered for: its node may be gone. What is asked for again meanwhile is not to be dropped.
+        // Repeat drop requests that got no reply, because the object's node may have failed. Skip objects that a peer has requested again in the meantime.
         var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropAgainAfter).ToArray();
         foreach (var (id, _) in unanswered) TellToDrop(id);
         foreach (var hosted in _book.Hosted) SaveUse(hosted.Id);
@@ -351,7 +359,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         ReadNames(now);
     }
 
-    // Each is a write to the disk, so a use soon after a saved one is left to the book's slack.
+    // Saves the time of last use. Each save writes to disk, so small advances are skipped: the book's slack extends the retention to cover them.
     private void SaveUse(ContentHash id)
     {
         if (_book.Find(id) is not { } hosted || !_saved.TryGetValue(id, out var at) || hosted.LastUsed - at <= _book.Slack / 2) return;
@@ -359,7 +367,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         {
             Save(hosted);
         }
-        catch (JournalException refused)   // a full store still serves, and each sweep tries again
+        catch (JournalException refused)   // A relay with a full store must still serve objects. The next sweep retries the write.
         {
             _log.Info("The use of object {0} is stored later: {1}", id, refused.Message);
         }
@@ -373,7 +381,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         _log.Info("Object {0} is dropped: nobody has used it for {1}", id, _setup.Settings.Quotas.Retain);
     }
 
-    // By its operator. One that is being fetched has just been asked for.
+    // Drops an object on request. An object that is being fetched stays, because a peer has just asked for it.
     private void OnDrop(ContentHash id)
     {
         if (_book.Find(id) is null || _fetches.ContainsKey(id)) return;
@@ -392,8 +400,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnDropped(ContentHash id)
     {
-        if (!_dropping.Remove(id)) return;   // said twice
-        if (_book.Find(id) is null) Release(id);   // else it has been asked for again meanwhile
+        if (!_dropping.Remove(id)) return;   // This is a duplicate reply.
+        if (_book.Find(id) is null) Release(id);   // If the book has the object, a peer has requested it again in the meantime.
         Context.System.EventStream.Publish(new RelayProtocol.Dropped(id));
     }
 
@@ -406,7 +414,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     // Attachments
 
-    // A device that syncs briefly may remind of nothing. So before an attachment goes, the use of an open object counts for all that it names.
+    // A device that syncs only briefly may not renew its attachments.
+    // So before attachments expire, scan the marked objects, and count each object's last use as a use of the attachments that it refers to.
     private void ReadNames(DateTimeOffset now)
     {
         if (_unread is not null || (now - _book.NamesReadAt).Duration() <= _book.Slack || !_book.HasExpiredAttachments(now)) return;
@@ -430,8 +439,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnNamed(Named named)
     {
-        var by = _book.Find(named.By);   // null for the operator's own, which are always in use
-        // An object that has not answered may name any attachment of its owner. It must not keep those of others.
+        var by = _book.Find(named.By);   // Null for the operator's own objects, which are always in use.
+        // If the object did not reply, assume that it refers to all attachments of its owner. It must not extend the retention of other owners' attachments.
         var ids = named.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
         foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? named.Begun);
         ReadNextNames(named.Begun);
@@ -450,7 +459,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private bool IsDeclined(ContentHash id) => _book.Find(id) is { Pieces: not null, Stopped: not null, Users: 0 };
 
-    // Without an answer the next sweep asks again.
+    // Requests the status of a declined attachment that has no users left. If no reply arrives, the next sweep asks again.
     private void LookAtDeclined(ContentHash id)
     {
         if (!IsDeclined(id)) return;
@@ -458,7 +467,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             .PipeTo(Self, success: answer => new DeclinedLooked(id, (answer as ObjectProtocol.Status)?.Entries ?? 0), failure: _ => new DeclinedLooked(id, 0));
     }
 
-    // All of it can have come before the stop took effect. Then its sender may have been told so, and may rely on that.
+    // The whole attachment may have arrived before the stop took effect.
+    // Then keep it, because its sender may have received a confirmation and may rely on this copy.
     private void OnDeclinedLooked(DeclinedLooked looked)
     {
         if (looked.Entries == 0 || !IsDeclined(looked.Id)) return;
@@ -474,16 +484,16 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private static readonly TimeSpan DropAgainAfter = TimeSpan.FromMinutes(2);
 }
 
-/// <summary>Services and settings of a relay and its desks.</summary>
-/// <param name="Journal">The store: what objects take, and the relay's records.</param>
-/// <param name="JournalActor">Who tells of growth.</param>
-/// <param name="Mesh">Who is told to whom hosted objects are offered.</param>
-/// <param name="Discovery">Who is told that nobody is to be looked for.</param>
-/// <param name="Settings">Bounds and paces.</param>
-/// <param name="FetchTimeout">How long an object is asked for.</param>
-/// <param name="Clock">The time by which retention goes.</param>
-/// <param name="Hosted">What mesh and discovery know to be hosted.</param>
-/// <param name="Singletons">Where the relay runs.</param>
+/// <summary>Dependencies and settings of a relay and its desks.</summary>
+/// <param name="Journal">The store, which supplies the sizes of objects and holds the relay's records.</param>
+/// <param name="JournalActor">The actor that reports when an object has grown.</param>
+/// <param name="Mesh">The mesh, which receives the allow lists of hosted objects.</param>
+/// <param name="Discovery">The discovery actor, which receives the topic modes of hosted objects.</param>
+/// <param name="Settings">The quotas and intervals of the relay.</param>
+/// <param name="FetchTimeout">The timeout for fetching an object from peers.</param>
+/// <param name="Clock">The clock by which retention is measured.</param>
+/// <param name="Hosted">The objects that were hosted at startup, which the mesh and discovery already know.</param>
+/// <param name="Singletons">The host that runs the relay actor as a singleton.</param>
 internal sealed record RelaySetup(
     IJournal Journal, IActorRef JournalActor, IActorRef Mesh, IActorRef Discovery, RelaySettings Settings, TimeSpan FetchTimeout, TimeProvider Clock,
     IReadOnlyList<HostedObject> Hosted, ISingletonHost Singletons)

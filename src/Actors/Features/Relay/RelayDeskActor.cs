@@ -11,12 +11,17 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>A node's part in hosting: passes on what its sessions ask the relay, and counts who takes part in what.</summary>
+/// <summary>
+/// A node's local agent for the relay singleton, called its desk.
+/// Forwards the sessions' hosting requests to the relay, and counts the peers that sync each object.
+/// </summary>
 /// <remarks>
-/// It has mesh and discovery do as the relay decides.
-/// It stands between the objects and the mesh: no topic is opened before its policy is known. That a hosted object is one is in the store
-/// before the object is, so it is looked up there; the relay's word may come later, or be lost. The relay may be in another process,
-/// and start over: what it must know of this node it is told again, and what it has said it repeats to a desk that has missed it.
+/// <para>The desk applies the relay's decisions to the node's mesh and discovery.</para>
+/// <para>Objects open their topics through the desk, so that no topic opens before its allow list is known.
+/// The relay's notification may be late or lost. So the desk reads the hosting record from the store, where the record is written before
+/// the object.</para>
+/// <para>The relay may run in another process, and may restart. The desk then sends its state again.
+/// Likewise, the relay sends its full list to a desk that has missed a change.</para>
 /// </remarks>
 internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 {
@@ -25,9 +30,9 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, TopicMode> _hosted;
     private readonly Dictionary<ContentHash, Dictionary<PeerId, IActorRef>> _users = [];
     private readonly Dictionary<(ContentHash Id, KeyId Key), Asking> _asking = [];
-    private readonly HashSet<IActorRef> _listing = [];   // they wait for the list of what is hosted
-    private readonly HashSet<ContentHash> _usedUnheard = [];   // while no relay was known
-    private IActorRef _where = ActorRefs.Nobody;   // where the relay is looked for
+    private readonly HashSet<IActorRef> _listing = [];   // The actors that wait for the list of hosted objects.
+    private readonly HashSet<ContentHash> _usedUnheard = [];   // The objects that were used while no relay was known.
+    private IActorRef _where = ActorRefs.Nobody;   // The reference through which Hello reaches the relay singleton.
     private IActorRef? _relay;
     private long _incarnation, _known;
     private TimeSpan _usersAt;
@@ -50,7 +55,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.OpenTopics>(OnOpen);
         Receive<MeshProtocol.CloseTopic>(_setup.Mesh.Forward);
         Receive<MeshProtocol.AskRelay>(OnAsk);
-        Receive<ObjectsProtocol.Follow>(follow => _relay?.Tell(new RelayDeskProtocol.Follow(follow.Id, follow.By!.Value), Sender));   // else it asks again
+        // If no relay is known yet, the sender retries later.
+        Receive<ObjectsProtocol.Follow>(follow => _relay?.Tell(new RelayDeskProtocol.Follow(follow.Id, follow.By!.Value), Sender));
         Receive<RelayProtocol.GetHosted>(get =>
         {
             _listing.Add(Sender);
@@ -87,7 +93,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // What the relay knows, others have told it, and would not tell it again.
+    // Resume the relay instead of restarting it, because its state came from messages that would not be sent again.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         _log.Error(failure, "The relay failed");
@@ -162,8 +168,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 
     private void OnHosts(RelayDeskProtocol.Hosts hosts)
     {
-        if (!Sender.Equals(_relay)) return;   // one that has been replaced
-        if (hosts.Number == _known + 1) _known++;   // else something is missing, and all is said again
+        if (!Sender.Equals(_relay)) return;   // Ignore messages from a relay that has been replaced.
+        if (hosts.Number == _known + 1) _known++;   // After a gap, the count stays behind, so that a later Hello makes the relay send its full list.
         if (hosts.Mode == TopicMode.Active) Release(hosts.Id);
         else Host(hosts.Id, hosts.Mode);
     }
@@ -189,14 +195,15 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 
     private void Release(ContentHash id)
     {
-        if (!_hosted.ContainsKey(id) || RelayRecord.Exists(_setup.Journal, id)) return;   // hosted again: that is still to be heard
+        // If a record exists, the object is hosted again, and that notification is still on its way.
+        if (!_hosted.ContainsKey(id) || RelayRecord.Exists(_setup.Journal, id)) return;
         _hosted.Remove(id);
         NoteStop(id, TopicMode.Active);
         _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, TopicMode.Active));
         if (!_setup.Journal.TryGetSetting(StoreKeys.Audience + id, out _)) _setup.Mesh.Tell(new MeshProtocol.SetPolicy(id, TopicPolicy.Everyone));
     }
 
-    // Before the topic closes, so that sessions can tell their peers why.
+    // Record the stop before the topic closes, so that sessions can send their peers the reason.
     private void NoteStop(ContentHash id, TopicMode mode)
     {
         if (mode == TopicMode.Dormant) _setup.Stopped[id.ToString()] = true;
@@ -213,7 +220,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     {
         var now = Now;
         _where.Tell(new RelayDeskProtocol.Hello(_known));
-        _setup.JournalActor.Tell(JournalProtocol.Watch.Instance);   // again, should it have started over
+        _setup.JournalActor.Tell(JournalProtocol.Watch.Instance);   // Subscribe again, in case the journal actor has restarted.
         if (now - _usersAt >= TellUsersEvery) TellAllUsers();
         foreach (var ((id, key), asking) in _asking) if (now - asking.At >= AskAgainAfter) Ask(id, key, asking);
     }

@@ -8,30 +8,32 @@ namespace Hhs.Actors.Relay;
 /// <summary>Messages to and from a node's relay.</summary>
 [EditorBrowsable(Never)] public static class RelayProtocol
 {
-    /// <summary>The object has grown beyond a bound: the relay takes no more of it, and no longer serves it.</summary>
-    /// <remarks>Published on the event stream. In a cluster, that is the stream of the node that decides.</remarks>
+    /// <summary>Event for a hosted object that has exceeded a quota. The relay no longer accepts its changes or serves it.</summary>
+    /// <remarks>Published on the event stream. In a cluster, only the node that runs the relay singleton publishes it.</remarks>
     public sealed record Stopped(ContentHash Id, Reject Why);
 
-    /// <summary>Published on the event stream (in a cluster, of the node that decides): the object is not hosted any more.</summary>
+    /// <summary>
+    /// Published on the event stream when the relay has dropped an object. In a cluster, only the node that runs the relay singleton publishes it.
+    /// </summary>
     public sealed record Dropped(ContentHash Id);
 
-    /// <summary>What is hosted. Answered by <see cref="Hosted"/>.</summary>
+    /// <summary>Asks for the hosted objects. The reply is <see cref="Hosted"/>.</summary>
     public sealed record GetHosted : ISingletonMessage
     {
         /// <summary>The only instance.</summary>
         public static readonly GetHosted Instance = new();
     }
 
-    /// <summary>What is hosted or being fetched, in ordinal order of the ids.</summary>
+    /// <summary>The objects that are hosted or being fetched, in ordinal order of their ids.</summary>
     public sealed record Hosted(IReadOnlyList<HostedObject> Objects) : ISingletonMessage
     {
-        /// <summary>The keys for which the relay last had no room.</summary>
+        /// <summary>The keys whose requests the relay has most recently refused because of a quota.</summary>
         public IReadOnlyList<RefusedKey> Refused { get; init; } = [];
     }
 
-    /// <summary>Host the object no more, if it is hosted, until somebody asks for it again.</summary>
+    /// <summary>Stops hosting an object until a peer requests it again. Does nothing if the object is not hosted.</summary>
     internal sealed record Drop(ContentHash Id) : ISingletonMessage;
 
-    /// <summary>To the desk: this is the registry.</summary>
+    /// <summary>Starts the relay desk, and passes it the object registry.</summary>
     internal sealed record Begin(Akka.Actor.IActorRef Objects);
 }

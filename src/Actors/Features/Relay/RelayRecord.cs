@@ -8,10 +8,12 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Record of a hosted object, kept over restarts: a setting of the store, <c>relay/ID</c> with the owner and the time of last use.</summary>
+/// <summary>Persistent record of a hosted object: the store setting <c>relay/ID</c>, which holds the owner's key id and the time of last use.</summary>
 internal static class RelayRecord
 {
-    /// <summary>What the store says is hosted; with no bytes what is being fetched, or was when the relay ended.</summary>
+    /// <summary>
+    /// Returns the hosted objects that the store records. An object with zero bytes is being fetched, or its fetch was unfinished when the relay stopped.
+    /// </summary>
     public static IReadOnlyList<HostedObject> Load(IJournal journal)
     {
         var hosted = new List<HostedObject>();
@@ -25,13 +27,13 @@ internal static class RelayRecord
         return hosted;
     }
 
-    /// <summary>Removes what is no record.</summary>
+    /// <summary>Removes the relay records that cannot be parsed.</summary>
     public static void RemoveUnreadable(IJournal journal)
     {
         foreach (var (name, text) in journal.Settings(StoreKeys.Relay)) if (TryRead(name, text) is null) journal.PutSetting(name, null);
     }
 
-    /// <summary>Whether the object is hosted, or being fetched.</summary>
+    /// <summary>Returns whether the object is hosted or being fetched.</summary>
     public static bool Exists(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.Relay + id, out _);
 
     public static void Save(IJournal journal, HostedObject hosted)
@@ -51,5 +53,5 @@ internal static class RelayRecord
         return new(id, owner, DateTimeOffset.FromUnixTimeSeconds(at));
     }
 
-    private const long SecondsMax = 253_402_300_799;   // the year 9999
+    private const long SecondsMax = 253_402_300_799;   // This is the end of the year 9999, in Unix seconds.
 }

@@ -4,36 +4,40 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Settings for hosting what peers ask a node for. HOCON: <c>hhs.relay</c>.</summary>
+/// <summary>Settings of a relay, which hosts the objects that peers request. HOCON: <c>hhs.relay</c>.</summary>
 public sealed record RelaySettings
 {
-    /// <summary>Whether the node is a relay.</summary>
+    /// <summary>Whether this node hosts objects for its peers.</summary>
     public bool Enabled { get; init; }
 
-    /// <summary>Whether the node passes callers on to nodes that stand by at it, also if it hosts nothing. A relay that hosts does so, too.</summary>
+    /// <summary>
+    /// Whether this node acts as a blind relay, which forwards connections to nodes that cannot be dialled directly. A hosting relay always does this too.
+    /// </summary>
     public bool Blind { get; init; }
 
-    /// <summary>Bounds for that.</summary>
+    /// <summary>The limits of the blind relay.</summary>
     public DoorSettings Doors { get; init; } = new();
 
-    /// <summary>Key ids that may have objects hosted, and to whom hosted objects are offered; none means everyone. The same may stand by.</summary>
+    /// <summary>The key ids that may have objects hosted, sync hosted objects, and stand by at the blind relay. An empty list allows every key.</summary>
     public IReadOnlyList<KeyId> Allow { get; init; } = [];
 
-    /// <summary>Whether hosted objects are offered to whoever knows their ids, although only some may have objects hosted.</summary>
+    /// <summary>
+    /// Whether any peer that knows a hosted object's id may sync it, even if <see cref="Allow"/> restricts which keys may have objects hosted.
+    /// </summary>
     public bool ServeAll { get; init; }
 
-    /// <summary>Whether hosted objects are offered to some only.</summary>
+    /// <summary>True if only the keys in <see cref="Allow"/> may sync hosted objects.</summary>
     internal bool IsPrivate => Allow.Count > 0 && !ServeAll;
 
-    /// <summary>Objects that are fetched at a time; others wait for their turn.</summary>
+    /// <summary>The maximum number of objects that are fetched concurrently. Further requests wait in a queue.</summary>
     public int FetchesMax { get; init; } = 256;
 
-    /// <summary>Of them, those for one key id.</summary>
+    /// <summary>The maximum number of objects that are fetched concurrently for one key id.</summary>
     public int FetchesPerKeyMax { get; init; } = 16;
 
-    /// <summary>How often the relay looks for what is to be dropped.</summary>
+    /// <summary>The interval at which the relay checks for expired objects to drop.</summary>
     public TimeSpan SweepEvery { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How much is hosted.</summary>
+    /// <summary>The storage quotas and the retention period of hosted objects.</summary>
     public RelayQuotaSettings Quotas { get; init; } = new();
 }

@@ -9,8 +9,8 @@ using Hhs.Protocols.Handshake;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>Doors of a relay: has nodes stand by, and tells them of callers.</summary>
-/// <remarks><see cref="BlindRelayBook{TNode}"/> decides who may do what. <see cref="BlindRelayRequests"/> handles the listener's requests.</remarks>
+/// <summary>Server side of a blind relay. Registers nodes that stand by for connections, and notifies a node when a peer calls it.</summary>
+/// <remarks><see cref="BlindRelayBook{TNode}"/> enforces the limits. <see cref="BlindRelayRequests"/> handles the listener's WebSocket requests.</remarks>
 internal sealed class BlindRelayActor : HandlerActor, IWithTimers
 {
     private readonly BlindRelaySetup _setup;
@@ -33,33 +33,38 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
         Receive<Unanswered>(call => GiveUp(call.Ticket));
     }
 
-    /// <summary>Somebody wants to stand by.</summary>
+    /// <summary>Reports a new connection from a node that wants to stand by.</summary>
     internal sealed record Came(IFrameConnection Connection);
 
-    /// <summary>From a node's own actor: it has proved its key, and said its secret. Answered by a <see cref="BlindRelayMessage"/>.</summary>
+    /// <summary>
+    /// Registers a node that has proved its key and sent its secret. Sent by the node's connection actor. The reply is a <see cref="BlindRelayMessage"/>.
+    /// </summary>
     internal sealed record Stand(KeyId Key, string Remote, ReadOnlyMemory<byte> Secret);
 
-    /// <summary>Somebody calls at a door.</summary>
+    /// <summary>Reports that a peer wants to connect to the node at a relayed address.</summary>
     internal sealed record Call(string Door, string Remote)
     {
         public TaskCompletionSource<CallOutcome> Outcome { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        /// <summary>Set and read by the doors alone; null where the call was refused.</summary>
+        /// <summary>The ticket that identifies the call, or null if the call was refused. Only the relay's actor reads and writes it.</summary>
         public string? Ticket { get; set; }
     }
 
-    /// <summary>A caller waits no more.</summary>
+    /// <summary>Reports that a caller has stopped waiting.</summary>
     internal sealed record Left(Call Call);
 
-    /// <summary>A node answers a call.</summary>
+    /// <summary>Reports that a node has opened a connection to answer the call with this ticket.</summary>
     internal sealed record Answer(string Ticket)
     {
-        /// <summary>Who has called, and what <see cref="Hung"/> is to be told with; null if nobody waits, or the node has gone.</summary>
+        /// <summary>
+        /// Completes with the waiting caller, and with the token to pass to <see cref="Hung"/> later.
+        /// The result is null if no caller is waiting or the node has disconnected.
+        /// </summary>
         public TaskCompletionSource<(TaskCompletionSource<CallOutcome> Caller, object Answered)?> Caller { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>A connection is over.</summary>
+    /// <summary>Reports that a relayed connection has ended, which frees its slot.</summary>
     internal sealed record Hung(object Answered);
 
     private sealed record Unanswered(string Ticket);
@@ -118,11 +123,11 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
     }
 }
 
-/// <summary>Parts and settings of a relay's doors.</summary>
-/// <param name="Handshake">The relay's identity and key agreements.</param>
-/// <param name="Random">Randomness for handshakes and tickets.</param>
-/// <param name="Settings">Bounds.</param>
-/// <param name="Allowed">Key ids that may stand by; null for all.</param>
-/// <param name="Patience">How long a handshake, or the wait for what a node wants, may take.</param>
+/// <summary>Dependencies and settings of a <see cref="BlindRelayActor"/>.</summary>
+/// <param name="Handshake">The relay's identity and key agreement algorithms.</param>
+/// <param name="Random">The source of randomness for handshakes and tickets.</param>
+/// <param name="Settings">The limits of the blind relay.</param>
+/// <param name="Allowed">The key ids that may stand by, or null to allow every key.</param>
+/// <param name="Patience">The timeout for the handshake, and for the node's first message after it.</param>
 internal sealed record BlindRelaySetup(
     HandshakeSettings Handshake, IRandomSource Random, DoorSettings Settings, ImmutableHashSet<KeyId>? Allowed, TimeSpan Patience);

@@ -5,26 +5,26 @@ using Hhs.Protocols.Doors;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>Outcome of a call at a door.</summary>
+/// <summary>Result of a peer's attempt to reach a node through a blind relay.</summary>
 internal abstract record CallOutcome
 {
-    private CallOutcome() { }   // closed: it is one of those below
+    private CallOutcome() { }   // The private constructor limits the subtypes to the records below.
 
-    /// <summary>The node has answered over this connection, which ends with <paramref name="Done"/>.</summary>
+    /// <summary>The node has answered on this WebSocket. Completing <paramref name="Done"/> ends the node's connection.</summary>
     public sealed record Answered(WebSocket Socket, WatchedStream Bytes, TaskCompletionSource Done) : CallOutcome;
 
     public sealed record Refused(CallRefusal Why) : CallOutcome;
 }
 
-/// <summary>Requests for a relay's doors, as its listener gets them: to stand by, to call, and to answer a call.</summary>
+/// <summary>Handler for the three WebSocket requests of a blind relay: stand by, call a node, and answer a call.</summary>
 /// <param name="doors">The <see cref="BlindRelayActor"/>.</param>
-/// <param name="settings">Bounds.</param>
-/// <param name="limits">Bounds of each connection.</param>
+/// <param name="settings">The limits of the blind relay.</param>
+/// <param name="limits">The limits of each connection.</param>
 internal sealed class BlindRelayRequests(IActorRef doors, DoorSettings settings, ConnectionLimits limits)
 {
     private readonly RelayedConnections _passage = new(settings.BytesPerSecondMax, limits.KeepAlive);
 
-    /// <summary>Answers a request; null if it is for no door.</summary>
+    /// <summary>Handles a request. Returns null if its path does not belong to the blind relay.</summary>
     public Task? Take(WebSocketRequest request) => request.Path switch
     {
         [.., RelayedAddress.StandPath] => StandAsync(request),
@@ -67,7 +67,7 @@ internal sealed class BlindRelayRequests(IActorRef doors, DoorSettings settings,
         }
         finally
         {
-            // A node that answers a caller who has gone is not to wait for him.
+            // Cancel the call or release the node, so that the node does not wait for a caller that has disconnected.
             bool isOver = call.Outcome.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
             if (isOver) doors.Tell(new BlindRelayActor.Left(call));
             else if (await outcome.ConfigureAwait(false) is CallOutcome.Answered node) node.Done.SetResult();
@@ -78,7 +78,7 @@ internal sealed class BlindRelayRequests(IActorRef doors, DoorSettings settings,
     {
         var answer = new BlindRelayActor.Answer(ticket);
         doors.Tell(answer);
-        // Either the doors see that the node has gone, or the node gets the place, and gives it back below.
+        // If the node disconnects, either the actor sees the null result and frees the slot, or the finally block below frees it.
         using var gone = request.Gone.Register(() => answer.Caller.TrySetResult(null));
         if (await answer.Caller.Task.ConfigureAwait(false) is not var (caller, answered))
         {
@@ -94,11 +94,13 @@ internal sealed class BlindRelayRequests(IActorRef doors, DoorSettings settings,
         }
         finally
         {
-            caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));   // unless it has got through
+            caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));   // This has no effect if the caller was already connected.
             doors.Tell(new BlindRelayActor.Hung(answered));
         }
     }
 
-    // A browser opens one connection to a place at a time. While a page's request waits, no page of that browser could answer a call.
+    // A browser opens only one WebSocket to a server at a time.
+    // While one page's request is pending, no other page of that browser can answer a call.
+    // So a page's request is accepted after this delay, even if the node has not answered yet.
     private static readonly TimeSpan PageWaitMax = TimeSpan.FromMilliseconds(500);
 }

@@ -3,13 +3,13 @@ using Hhs.Model;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>Published on the event stream when a relay begins to pass callers on to this node, and when it does not.</summary>
-/// <param name="Relay">The relay.</param>
-/// <param name="Trouble">Why nobody gets through, for a person; null if callers do.</param>
-/// <param name="Why">What was wrong with the relay; null where it could not be reached.</param>
+/// <summary>Published on the event stream when this node becomes reachable through a blind relay, and when registering at the relay fails.</summary>
+/// <param name="Relay">The relay's address.</param>
+/// <param name="Trouble">The human-readable reason why the node is unreachable. Null if the node is reachable.</param>
+/// <param name="Why">The reason why the connection was rejected. Null if there was no rejection, such as when the relay was unreachable.</param>
 internal sealed record BlindRelayStatus(PeerAddress Relay, string? Trouble, Reject? Why = null)
 {
-    /// <summary>What to tell a person who runs the node.</summary>
+    /// <summary>Returns a message for the node's operator.</summary>
     public override string ToString()
     {
         if (Trouble is null) return $"peers can reach this node through the relay {Relay.Endpoint.OriginalString} again";

@@ -6,28 +6,28 @@ using Hhs.Protocols.Doors;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>Passage of a relay: hands the messages of two WebSockets from one to the other, unchanged and unread.</summary>
-/// <remarks>It reads from one side only as fast as the other takes. Where there is more than may pass, connections take turns.</remarks>
-/// <param name="bytesPerSecond">Bytes in a second, of all together.</param>
-/// <param name="keepAlive">How often each end is pinged.</param>
+/// <summary>Forwarder of a blind relay. Copies messages between two WebSockets without inspecting or changing them.</summary>
+/// <remarks>It reads from one side only as fast as the other side accepts data. At the bandwidth limit, the connections share the bandwidth fairly.</remarks>
+/// <param name="bytesPerSecond">The bandwidth limit of all connections together, in bytes per second.</param>
+/// <param name="keepAlive">The interval at which each end is pinged.</param>
 internal sealed class RelayedConnections(int bytesPerSecond, TimeSpan keepAlive)
 {
     private readonly RelayedBandwidth _pace = new(bytesPerSecond);
     private readonly Lock _lock = new();
     private readonly long _started = Stopwatch.GetTimestamp();
 
-    /// <summary>Passes messages on until one end closes, or is gone.</summary>
+    /// <summary>Forwards messages in both directions until one end closes or stops responding.</summary>
     public async Task RunAsync((WebSocket Socket, WatchedStream Bytes) one, (WebSocket Socket, WatchedStream Bytes) other)
     {
         using var end = new CancellationTokenSource();
-        // A watch can call after the end. Cancel would then throw on a timer's thread, which ends the process.
+        // The callback can run after the source has been disposed. Cancel would then throw on a timer thread and terminate the process, so use CancelAsync.
         void Gone() => _ = end.CancelAsync();
         using SilenceWatch fromOne = new(one.Socket, one.Bytes, keepAlive, Gone), fromOther = new(other.Socket, other.Bytes, keepAlive, Gone);
         Pace share;
         lock (_lock) share = _pace.Enter();
         Task there = PassAsync(fromOne, other.Socket, share, end.Token), back = PassAsync(fromOther, one.Socket, share, end.Token);
         await Task.WhenAny(there, back).ConfigureAwait(false);
-        end.CancelAfter(ClosingMax);   // the other end has heard that it is over, and may have something to say still
+        end.CancelAfter(ClosingMax);   // The other end has been sent a close frame, but may still have data to send.
         await Task.WhenAll(there, back).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock) _pace.Leave();
     }
@@ -47,7 +47,7 @@ internal sealed class RelayedConnections(int bytesPerSecond, TimeSpan keepAlive)
         }
         catch (Exception failure) when (failure is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // That end is gone, and the other is told.
+            // One end has failed. The close frame below notifies the receiving end.
         }
         await to.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -8,8 +8,10 @@ using Hhs.Protocols.Handshake;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>A node's connection to a relay where it stands by. Whoever calls there is to the node like a peer that has dialled it.</summary>
-/// <remarks>It ends with the connection; whoever made it starts another.</remarks>
+/// <summary>
+/// A node's stand-by connection to a blind relay. Answers each call, and passes the resulting connection to the mesh as an inbound connection.
+/// </summary>
+/// <remarks>The actor stops when its connection ends. Its parent then starts a new actor.</remarks>
 internal sealed class StandbyActor : SecureLinkActor
 {
     private readonly StandbySetup _setup;
@@ -101,7 +103,7 @@ internal sealed class StandbyActor : SecureLinkActor
         });
         Receive<NetworkWatch.Changed>(_ =>
         {
-            // After a sleep the relay may have given the connection up. A word shows that sooner than the next ping.
+            // After this machine was suspended, the relay may have dropped the connection. Sending a message detects that sooner than the next ping.
             if (_isStanding && !IsStranded) Say(new BlindRelayMessage.Stand(_setup.Secret).Write());
             if (!IsStranded) return;
             _trouble = "this machine has another address now";
@@ -109,17 +111,17 @@ internal sealed class StandbyActor : SecureLinkActor
         });
     }
 
-    // A relay that makes up callers has us dial itself alone, and not faster than that.
+    // Limits concurrent dials. A relay that invents callers can make this node dial only the relay itself, and only this many times at once.
     private const int AnsweringMax = 16;
 }
 
-/// <summary>Parts and settings of a node's stand-by at a relay.</summary>
-/// <param name="Relay">The relay.</param>
-/// <param name="Secret">What the door there is known by: see <see cref="RelayedAddress.NameOf"/>.</param>
-/// <param name="Handshake">Our identity and key agreements.</param>
-/// <param name="Random">Randomness for the handshake.</param>
-/// <param name="Transport">Dials.</param>
-/// <param name="Mesh">Takes who has called.</param>
-/// <param name="Patience">How long a handshake, and an answer after it, may take.</param>
+/// <summary>Dependencies and settings of a node's stand-by connection to a blind relay.</summary>
+/// <param name="Relay">The relay's address.</param>
+/// <param name="Secret">The secret from which the node's address at the relay is derived: see <see cref="RelayedAddress.NameOf"/>.</param>
+/// <param name="Handshake">This node's identity and key agreement algorithms.</param>
+/// <param name="Random">The source of randomness for the handshake.</param>
+/// <param name="Transport">The transport that dials the relay.</param>
+/// <param name="Mesh">The mesh, which receives the connections of callers.</param>
+/// <param name="Patience">The timeout for the handshake, and for the relay's first reply after it.</param>
 internal sealed record StandbySetup(
     PeerAddress Relay, ReadOnlyMemory<byte> Secret, HandshakeSettings Handshake, IRandomSource Random, ITransport Transport, IActorRef Mesh, TimeSpan Patience);

@@ -6,7 +6,10 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>Keeps a node standing by at one relay: starts a new <see cref="StandbyActor"/> whenever its <see cref="Dialler"/> says so.</summary>
+/// <summary>
+/// Maintains a node's stand-by connection to one blind relay.
+/// Starts a new <see cref="StandbyActor"/> after each failure, with back-off from its <see cref="Dialler"/>.
+/// </summary>
 internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
 {
     private readonly StandbySetup _setup;
@@ -27,7 +30,7 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
         Receive<NetworkWatch.Changed>(_ => _dialler.Woken(Now));
     }
 
-    /// <summary>From the child: callers get through.</summary>
+    /// <summary>Sent by the child actor when the relay has registered this node, so that callers can reach it.</summary>
     internal sealed record Standing;
 
     private sealed record Tick;
@@ -51,7 +54,7 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
 
     protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("The connection to a relay failed");
 
-    // The child dials, watches the network and tells of trouble by itself. So the other effects need nothing here.
+    // Only timer and dial effects need handling, because the child actor connects, watches the network and reports errors itself.
     private void CarryOut()
     {
         while (_dialler.TryTake(out var effect))

@@ -6,7 +6,7 @@ using Hhs.Protocols.Handshake;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>A relay's connection to one node that stands by: it has proved its key, and is told of callers.</summary>
+/// <summary>A blind relay's connection to one node that stands by. Authenticates the node, and notifies it of calls.</summary>
 internal sealed class StandingNodeActor(BlindRelaySetup setup, IFrameConnection connection) : SecureLinkActor("tells a node that stands by of callers")
 {
     private readonly IActorRef _doors = Context.Parent;

@@ -4,14 +4,16 @@ using Hhs.Protocols.LocalDiscovery;
 
 namespace Hhs.Actors.LocalDiscovery;
 
-/// <summary>Socket that reaches all who are on this machine's networks, and hears them. Several nodes of a machine share its port.</summary>
+/// <summary>
+/// UDP socket that broadcasts and receives announcements on this machine's local networks. Several nodes on one machine can share its port.
+/// </summary>
 internal sealed class LanSocket : IDisposable
 {
     private readonly Socket _socket;
     private readonly HashSet<long> _joined = [];
 
-    /// <exception cref="SocketException">Another program has the port for itself.</exception>
-    /// <exception cref="InvalidOperationException">The environment forbids it.</exception>
+    /// <exception cref="SocketException">Another program uses the port exclusively.</exception>
+    /// <exception cref="InvalidOperationException">The environment variable <c>HHS_LAN</c> disables local discovery.</exception>
     public LanSocket(AddressFamily family)
     {
         if (LanSwitch.IsOff) throw new InvalidOperationException("HHS_LAN is off");
@@ -29,30 +31,34 @@ internal sealed class LanSocket : IDisposable
         }
     }
 
-    /// <summary>The next announcement. To be called again when that has been looked at: what comes faster is lost.</summary>
+    /// <summary>
+    /// Receives the next announcement. Call this again only after handling the result, so that excess packets are dropped instead of queued.
+    /// </summary>
     public Task<(Announcement Said, IPAddress From)> HearAsync() => HearAsync(_socket);
 
-    /// <summary>The next announcement at a socket. Other packets are passed over.</summary>
+    /// <summary>Receives the next announcement from a socket, and skips all other packets.</summary>
     /// <exception cref="SocketException">The socket itself has failed.</exception>
     internal static async Task<(Announcement Said, IPAddress From)> HearAsync(Socket socket)
     {
-        byte[] buffer = new byte[Announcement.Length + 1];   // a longer packet is seen to be so
+        byte[] buffer = new byte[Announcement.Length + 1];   // The extra byte reveals a packet that is too long.
         while (true)
         {
             try
             {
-                // Yields, so that a flood does not keep the caller's thread.
+                // Always yield, so that a flood of packets cannot block the caller's thread.
                 var heard = await socket.ReceiveFromAsync(buffer, Anybody(socket.AddressFamily)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 if (Announcement.TryRead(buffer.AsSpan(0, heard.ReceivedBytes), out var said, out _)) return (said, ((IPEndPoint)heard.RemoteEndPoint).Address);
             }
             catch (SocketException failure) when (failure.SocketErrorCode is SocketError.MessageSize or SocketError.ConnectionReset or SocketError.NetworkReset)
             {
-                // Windows reports a long packet, and an ICMP answer to one of ours, as a failure to receive.
+                // Windows reports an oversized packet, and an ICMP reply to a sent packet, as a receive error.
             }
         }
     }
 
-    /// <summary>Says something to all of a network, and hears them from then on; false where it cannot be reached just now.</summary>
+    /// <summary>
+    /// Broadcasts a packet on a network, and joins its multicast group for IPv6. Returns false if sending fails. Skips a network of the other address family.
+    /// </summary>
     public bool TrySay(LocalNetwork network, ReadOnlySpan<byte> bytes)
     {
         if (network.Own.AddressFamily != _socket.AddressFamily) return true;
@@ -65,7 +71,7 @@ internal sealed class LanSocket : IDisposable
         }
         catch (SocketException)
         {
-            return false;   // it has just gone, or has no address yet
+            return false;   // The interface has just gone down, or has no address yet.
         }
     }
 
@@ -73,6 +79,6 @@ internal sealed class LanSocket : IDisposable
 
     private static IPEndPoint Anybody(AddressFamily family) => new(family == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, Port);
 
-    /// <summary>The port, for UDP; nodes are called at the same one of TCP if it is free.</summary>
+    /// <summary>The UDP port of local discovery. A node also accepts connections on the TCP port with this number, if that port is free.</summary>
     public const int Port = 24843;
 }

@@ -14,8 +14,12 @@ using Hhs.Protocols.LocalDiscovery;
 
 namespace Hhs.Actors.LocalDiscovery;
 
-/// <summary>A source of discovery: the local network. Announces this node there, and names those who are heard and take part in an object.</summary>
-/// <remarks>They call it at a listener of its own, which answers nobody else. Source: docs/protocol/local-discovery.md.</remarks>
+/// <summary>
+/// Discovery source for the local network. Broadcasts this node's announcements, and reports nearby peers that are known to sync an object.
+/// </summary>
+/// <remarks>
+/// Nearby peers connect to a separate listener, which refuses clients that have not received an announcement. Source: docs/protocol/local-discovery.md.
+/// </remarks>
 internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 {
     private readonly LocalDiscoverySetup _setup;
@@ -25,7 +29,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     private readonly Listeners _listeners = new();
     private readonly List<LanSocket> _sockets = [];
     private readonly NetworkWatch _watch;
-    private volatile Announcer? _announcer;   // once there is a port to announce; the listener reads it
+    private volatile Announcer? _announcer;   // Null until there is a port to announce. Volatile, because the listener's threads read it.
     private IReadOnlyList<LocalNetwork> _networks = [];
     private HashSet<ContentHash> _carried = [];
     private Dictionary<ContentHash, HashSet<KeyId>> _toKeep = [];
@@ -44,7 +48,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         ReceiveKnown();
         Receive<GetNear>(_ => Sender.Tell(new Near(_port, [.. _networks.Select(network => network.Own)], _neighbourhood.All(Now))));
         Receive<DiscoveryProtocol.Find>(find => Name(find.Topic));
-        Receive<MeshProtocol.TopicLeft>(_ => { });   // who was here may come back
+        Receive<MeshProtocol.TopicLeft>(_ => { });   // A peer that has left is remembered, because it may return.
         Receive<MeshProtocol.Introduced>(_ => { });
         Receive<AnswerCallers>(_ => OnAnswerCallers());
         Receive<Answering>(_ => { });
@@ -56,22 +60,22 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         Receive<Deaf>(deaf => Timers.StartSingleTimer(deaf.Socket, new HearTick(deaf.Socket), HearAgainAfter));
     }
 
-    /// <summary>These take part in an object that is to be found: whoever is near is asked to announce himself.</summary>
-    /// <param name="Topic">The object.</param>
-    /// <param name="Keys">Who.</param>
-    /// <param name="IsToBegin">Whether to speak to the local network for that although the settings do not say so.</param>
+    /// <summary>Searches the local network for the peers of an object, by asking all nearby nodes to announce themselves.</summary>
+    /// <param name="Topic">The id of the object.</param>
+    /// <param name="Keys">The keys of the peers that sync the object.</param>
+    /// <param name="IsToBegin">True to start local discovery for this search even if the settings do not enable it.</param>
     internal sealed record Seek(ContentHash Topic, IReadOnlyList<KeyId> Keys, bool IsToBegin);
 
-    /// <summary>Members say that a key takes part in these objects; none if it is forgotten.</summary>
+    /// <summary>Reports the objects that a key syncs, according to peer exchange. An empty list means that the key has been forgotten.</summary>
     internal sealed record Introduced(KeyId Key, IReadOnlyList<ContentHash> Topics);
 
-    /// <summary>Who is heard. Answered by <see cref="Near"/>.</summary>
+    /// <summary>Asks for the nodes that were seen on the local network. The reply is <see cref="Near"/>.</summary>
     internal sealed record GetNear;
 
-    /// <summary>Nodes that are heard on the local network.</summary>
-    /// <param name="Port">Where this node is called; null if it is not.</param>
-    /// <param name="Own">Its own addresses there.</param>
-    /// <param name="Nodes">The others: strangers have no key.</param>
+    /// <summary>The nodes whose announcements were received on the local network.</summary>
+    /// <param name="Port">The TCP port on which this node accepts local peers, or null if it is not listening.</param>
+    /// <param name="Own">This node's addresses on the local networks.</param>
+    /// <param name="Nodes">The other nodes. The key is null for a node that is not recognized.</param>
     internal sealed record Near(int? Port, IReadOnlyList<IPAddress> Own, IReadOnlyList<(string At, KeyId? Key, TimeSpan Ago)> Nodes);
 
     private sealed record Known(IReadOnlyList<(ContentHash Topic, IReadOnlyList<KeyId> Keys)> Topics);
@@ -98,7 +102,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 
     private sealed record SayTick;
 
-    /// <summary>Whether an address is one at which somebody on the local network is called.</summary>
+    /// <summary>Returns whether an address points at the listener of a node's local discovery.</summary>
     internal static bool IsOfNeighbour(Uri address) => address.AbsolutePath.StartsWith($"/{Announcement.KnockPath}/", StringComparison.Ordinal);
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -168,7 +172,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         Keep();
     }
 
-    // One write at a time: the store may be slow, or away.
+    // Run only one write at a time, because the store may be slow or unavailable.
     private void Keep()
     {
         if (_isKeeping || _toKeep.Count == 0) return;
@@ -178,7 +182,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         {
             foreach (var (topic, keys) in keep) _met.Add(topic, keys);
             return new Kept();
-        }).PipeTo(Self, failure: _ => new Kept());   // they are met again
+        }).PipeTo(Self, failure: _ => new Kept());   // A failed write is not retried, because the peers will be met again.
     }
 
     private void Name(ContentHash topic)
@@ -186,10 +190,10 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         if (_neighbourhood.Near(topic, Now) is { Count: > 0 } near) _setup.Discovery.Tell(new DiscoveryProtocol.Found(topic, near));
     }
 
-    // The port is known at once, and callers wait there until they are answered: nobody need wait for the web server before he speaks.
+    // Bind the socket first, so that the port can be announced before the web server has started. Early connections wait in the socket's backlog.
     private void Listen()
     {
-        _door = Bind(LanSocket.Port) ?? Bind(0);   // another node of this machine may have the usual one
+        _door = Bind(LanSocket.Port) ?? Bind(0);   // Another node on this machine may already use the default port.
         if (_door is null) return;
         _port = ((IPEndPoint)_door.LocalEndPoint!).Port;
         _announcer = new(_setup.Self, _port.Value, _setup.Random);
@@ -200,7 +204,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 
     private Socket? Bind(int port)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);   // of both families where there are two
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);   // The socket is dual-stack if the system supports IPv6.
         try
         {
             socket.Bind(new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
@@ -240,7 +244,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         }
         catch (SocketException failure)
         {
-            // Many systems have no IPv6.
+            // Warn only for IPv4, because many systems have no IPv6.
             if (family == AddressFamily.InterNetwork) _log.Warning("Local discovery is not working: UDP port {0}: {1}", LanSocket.Port, failure.Message);
         }
     }
@@ -252,13 +256,13 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     {
         Hear(heard.Socket);
         var said = heard.Said;
-        // What was sent from elsewhere must not make us call there.
+        // Ignore packets from outside the local networks, so that a remote sender cannot make this node dial its address.
         if (!_networks.Any(network => network.Has(heard.From))) return;
         string host = heard.From.AddressFamily == AddressFamily.InterNetwork ? $"{heard.From}" : $"[{heard.From}]";
         if (_neighbourhood.Hear(host, said, Now) is { } key)
         {
             _log.Info("{0} was found on this network, at {1}", key.Short, host);
-            _setup.Mesh.Tell(new MeshProtocol.ProbePeer(key));   // he may have left the place where he is connected
+            _setup.Mesh.Tell(new MeshProtocol.ProbePeer(key));   // The peer may have left the network over which it is currently connected.
             foreach (var topic in _carried.Where(topic => _neighbourhood.TakesPart(key, topic))) Name(topic);
         }
         if (!said.Asks || _announcer?.IsOwn(said) != false) return;
@@ -278,7 +282,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 
     private void Say()
     {
-        if (_networks.Count == 0) return;   // it is said as soon as somebody can hear it
+        if (_networks.Count == 0) return;   // The announcement is sent as soon as a network is available.
         if (_announcer?.Next(Now) is { } said)
             foreach (var network in _networks) foreach (var socket in _sockets) socket.TrySay(network, said.Bytes.Span);
         SayInTime();
@@ -296,17 +300,17 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     private static readonly TimeSpan ListenersStop = TimeSpan.FromSeconds(2);
 }
 
-/// <summary>Parts and settings of what finds neighbours.</summary>
-/// <param name="Self">Our own key id.</param>
-/// <param name="Named">Peers who may be asked for every object, wherever they are.</param>
-/// <param name="Random">Randomness for nonces.</param>
-/// <param name="Limits">Bounds of each connection.</param>
-/// <param name="Mesh">Takes who calls.</param>
-/// <param name="Discovery">Is told who is near.</param>
-/// <param name="Journal">Has who was met, and invitations.</param>
+/// <summary>Dependencies and settings of a <see cref="LocalDiscoveryActor"/>.</summary>
+/// <param name="Self">This node's key id.</param>
+/// <param name="Named">The configured peers, which may be asked for every object at any address.</param>
+/// <param name="Random">The source of randomness for nonces.</param>
+/// <param name="Limits">The limits of each connection.</param>
+/// <param name="Mesh">The mesh, which receives inbound connections.</param>
+/// <param name="Discovery">The discovery actor, which receives the nearby peers as candidates.</param>
+/// <param name="Journal">The store, which holds invitations and the keys of earlier peers.</param>
 internal sealed record LocalDiscoverySetup(
     KeyId Self, IReadOnlyList<KeyId> Named, IRandomSource Random, ConnectionLimits Limits, IActorRef Mesh, IActorRef Discovery, IJournal Journal)
 {
-    /// <summary>How long the first callers wait: who begins to look for somebody has no time for others.</summary>
+    /// <summary>The delay before the web server starts to accept connections. A node that starts with a search uses it to run that search first.</summary>
     public TimeSpan AnswerAfter { get; init; }
 }

@@ -5,13 +5,13 @@ using System.Net.Sockets;
 
 namespace Hhs.Actors.LocalDiscovery;
 
-/// <summary>Network that this machine is in, as one of its addresses tells.</summary>
-/// <param name="Own">The address.</param>
-/// <param name="All">Where all are reached: the broadcast address, and for IPv6 our group.</param>
-/// <param name="Range">The addresses that are there; null for IPv6, where those are that no router passes on.</param>
+/// <summary>A local network that this machine is in, derived from one of the machine's addresses.</summary>
+/// <param name="Own">This machine's address in the network.</param>
+/// <param name="All">The address that reaches all hosts: the broadcast address for IPv4, or the discovery multicast group for IPv6.</param>
+/// <param name="Range">The network's address range. Null for IPv6, where all link-local addresses count as local.</param>
 internal sealed record LocalNetwork(IPAddress Own, IPAddress All, IPNetwork? Range)
 {
-    /// <summary>Those that are up at present.</summary>
+    /// <summary>Returns the local networks whose interfaces are currently up.</summary>
     public static IReadOnlyList<LocalNetwork> Now() =>
     [
         .. from card in NetworkInterface.GetAllNetworkInterfaces()
@@ -24,7 +24,7 @@ internal sealed record LocalNetwork(IPAddress Own, IPAddress All, IPNetwork? Ran
            select network,
     ];
 
-    /// <summary>Whether an address is there.</summary>
+    /// <summary>Returns whether an address belongs to this network.</summary>
     public bool Has(IPAddress address) => address.AddressFamily == Own.AddressFamily && (Range?.Contains(address) ?? address.IsIPv6LinkLocal);
 
     private static LocalNetwork? OfVersion4(UnicastIPAddressInformation own)
@@ -44,8 +44,8 @@ internal sealed record LocalNetwork(IPAddress Own, IPAddress All, IPNetwork? Ran
         return new(bytes);
     }
 
-    private const int LongestPrefix = 30;   // beyond it there is no broadcast address
+    private const int LongestPrefix = 30;   // A network with a longer prefix has no broadcast address.
 
-    // ff12::6868: a group that nobody has registered, for one link.
+    // ff12::6868 is an unregistered multicast group with link-local scope.
     private static readonly byte[] Group = [0xff, 0x12, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x68, 0x68];
 }

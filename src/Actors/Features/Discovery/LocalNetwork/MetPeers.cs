@@ -5,17 +5,19 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.LocalDiscovery;
 
-/// <summary>Peers with whom objects were synced, kept in the node's store as settings <c>met/ID</c>: they are recognized when they are near.</summary>
+/// <summary>
+/// Stores the keys of the peers that synced each object, so that local discovery can recognize them later. Uses the store settings <c>met/ID</c>.
+/// </summary>
 internal sealed class MetPeers(IJournal journal)
 {
-    /// <summary>Who takes part in an object, as far as it is known here: those who were met, and those by whose invitation it came.</summary>
+    /// <summary>Returns the keys that are known to sync an object: earlier peers, and the peers named in the object's invitations.</summary>
     public IReadOnlyList<KeyId> KeysOf(ContentHash id)
     {
         var inviters = new Inviters(journal).Of(id)?.Peers ?? [];
         return [.. Met(id).Union(inviters.Select(peer => new KeyId(peer.KeyId)))];
     }
 
-    /// <summary>Keeps that these take part in an object, in the place of those who were met first.</summary>
+    /// <summary>Records that these keys sync an object. If the list is full, the oldest keys are removed.</summary>
     public void Add(ContentHash id, IEnumerable<KeyId> keys)
     {
         var before = Met(id);
@@ -32,5 +34,5 @@ internal sealed class MetPeers(IJournal journal)
         return met;
     }
 
-    private const int KeysMax = 64;   // of one object
+    private const int KeysMax = 64;   // The limit applies to each object.
 }

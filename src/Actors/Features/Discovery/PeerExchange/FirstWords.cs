@@ -3,26 +3,28 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.PeerExchange;
 
-/// <summary>Wait for the first introductions of peers that were dialled. A short command would end before they come.</summary>
+/// <summary>Waits for the first introductions from dialled peers. Without this wait, a short command would exit before the introductions arrive.</summary>
 internal sealed class FirstWords
 {
-    private readonly Dictionary<PeerId, TimeSpan> _silent = [];   // until when each is waited for
+    private readonly Dictionary<PeerId, TimeSpan> _silent = [];   // The deadline of each peer that has not sent an introduction yet.
     private readonly List<IActorRef> _waiting = [];
 
-    /// <summary>A peer is connected that may have somebody to introduce.</summary>
+    /// <summary>Starts to wait for a newly connected peer, which may send introductions.</summary>
     public void Expect(PeerId peer, TimeSpan now) => _silent[peer] = now + Patience;
 
-    /// <summary>A peer has introduced somebody, or is gone.</summary>
+    /// <summary>Stops waiting for a peer, because it has sent an introduction or has disconnected.</summary>
     public void Done(PeerId peer) => _silent.Remove(peer);
 
-    /// <summary>Answers the asker with <see cref="Status.Success"/>: at once if no peer is waited for, else at a later <see cref="Look"/>.</summary>
+    /// <summary>
+    /// Replies to the actor with <see cref="Status.Success"/>: immediately if no peer is pending, or else during a later <see cref="Look"/>.
+    /// </summary>
     public void Await(IActorRef asker, TimeSpan now)
     {
         _waiting.Add(asker);
         Look(now);
     }
 
-    /// <summary>Answers those who need wait no longer. Returns when to look again; null if nobody waits.</summary>
+    /// <summary>Replies to the waiting actors if no peer is pending any more. Returns the time of the next check, or null if no actor is waiting.</summary>
     public TimeSpan? Look(TimeSpan now)
     {
         if (_waiting.Count == 0) return null;

@@ -4,14 +4,16 @@ using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Actors.PeerExchange;
 
-/// <summary>Addresses at which members can dial this node.</summary>
+/// <summary>Computes the addresses that this node shares through peer exchange.</summary>
 internal static class OwnPlaces
 {
-    /// <summary>Where members can dial the node: through relays, at the addresses that were set, or else at those that it listens on.</summary>
+    /// <summary>
+    /// Returns the addresses at which peers can dial this node: its relayed addresses, followed by the configured addresses or else the listening addresses.
+    /// </summary>
     /// <param name="announce">The setting <c>hhs.announce</c>.</param>
-    /// <param name="listening">The addresses really bound.</param>
-    /// <param name="doors">Where relays pass callers on to it.</param>
-    /// <param name="networks">The networks that the machine is in.</param>
+    /// <param name="listening">The addresses that the listeners have bound.</param>
+    /// <param name="doors">This node's addresses at blind relays.</param>
+    /// <param name="networks">The networks that this machine is in.</param>
     public static IReadOnlyList<string> Addresses(
         IReadOnlyList<Uri> announce, IReadOnlyList<Uri> listening, IReadOnlyList<PeerAddress> doors, IReadOnlyList<AddressRange> networks) =>
     [
@@ -20,7 +22,8 @@ internal static class OwnPlaces
             .Take(Introduction.AddressesMax),
     ];
 
-    // Who listens on all addresses of the machine can be dialled at each; with TLS at those names alone that are in the certificate.
+    // A wildcard listener can be dialled at each address of the machine.
+    // A wildcard TLS listener is omitted, because it can be dialled only by the names in its certificate.
     private static IReadOnlyList<Uri> Each(Uri listening, IReadOnlyList<AddressRange> networks)
     {
         if (!DialableAddresses.IsUnspecified(listening)) return [listening];

@@ -15,8 +15,8 @@ using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Actors.PeerExchange;
 
-/// <summary>Introduces members of the same objects to one another, and dials those who were introduced here.</summary>
-/// <remarks>The <see cref="Introducer"/> decides. Source: docs/protocol/peer-exchange.md.</remarks>
+/// <summary>Peer exchange. Introduces peers that sync the same objects to each other, and dials the peers that were introduced to this node.</summary>
+/// <remarks>The <see cref="Introducer"/> makes the decisions. Source: docs/protocol/peer-exchange.md.</remarks>
 internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
 {
     private readonly PeerExchangeSetup _setup;
@@ -66,16 +66,16 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         Receive<Look>(_ => OnLook());
     }
 
-    /// <summary>The node accepts connections there, and relays pass callers on to it.</summary>
+    /// <summary>Reports the node's listening addresses and its addresses at blind relays.</summary>
     internal sealed record Listening(IReadOnlyList<Uri> Addresses, IReadOnlyList<PeerAddress> Doors);
 
-    /// <summary>The node speaks to the local network from now on, by this actor.</summary>
+    /// <summary>Reports that local discovery has started, and names its actor.</summary>
     internal sealed record OnLan(IActorRef Neighbours);
 
-    /// <summary>Answered by <see cref="Status.Success"/> when the peers that were dialled have introduced the others, or have had time for it.</summary>
+    /// <summary>Waits until the dialled peers have sent their first introductions or have timed out. The reply is <see cref="Status.Success"/>.</summary>
     internal sealed record AwaitFirstWords;
 
-    /// <summary>The object is dropped here.</summary>
+    /// <summary>Forgets the peers of an object that this node has dropped.</summary>
     internal sealed record Forget(ContentHash Id);
 
     private sealed record Look
@@ -83,7 +83,10 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         public static readonly Look Instance = new();
     }
 
-    /// <summary>For objects about which a peer is to be told: who may know of whom; null for everybody.</summary>
+    /// <summary>
+    /// Result of the privacy check before introductions are sent to a peer.
+    /// Maps each object to the keys that may learn of each other, or to null if any key may.
+    /// </summary>
     private sealed record Judged(PeerId Peer, IReadOnlyDictionary<ContentHash, IReadOnlySet<KeyId>?> Members);
 
     private sealed record Kept;
@@ -106,7 +109,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         }
     }
 
-    // All that comes may be a reason to tell, to dial or to store. What comes together is looked at together.
+    // Any such message may require sending introductions, dialling or saving. A short delay lets one poll handle a burst of messages.
     private void ReceiveNews<T>(Action<T> handler) => Receive<T>(message =>
     {
         _introducer.DayIs(Today);
@@ -133,7 +136,8 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
             _isKeeping = true;
             TellNeighbours(_introducer.Changed);
             var changed = TakeChanged();
-            StoreThreads.AskAsync(Context.System, () => Keep(changed)).PipeTo(Self, failure: _ => new Kept());   // they are met again
+            // A failed write is not retried, because the peers will be met again.
+            StoreThreads.AskAsync(Context.System, () => Keep(changed)).PipeTo(Self, failure: _ => new Kept());
         }
         if (_introducer.NextAt is { } next) LookAt(next);
         if (_firstWords.Look(Now) is { } until) LookAt(until);
@@ -150,7 +154,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         if (!ContentHash.TryParse(joined.Topic, out var id)) return;
         _introducer.Joined(joined.Peer, joined.KeyId, id, joined.Dialled, joined.IsThroughDoor, Now, Today, joined.TakesIntroductions);
         if (!_introducer.Has(joined.Peer)) return;
-        // Peers on this machine alone have no addresses to tell.
+        // Do not wait for a loopback peer, because peers that exist only on this machine have no addresses to share.
         bool mayIntroduce = joined is { TakesIntroductions: true, Dialled: { } at } && !new Uri(at).IsLoopback;
         if (mayIntroduce && !_sessions.ContainsKey(joined.Peer)) _firstWords.Expect(joined.Peer, Now);
         _sessions[joined.Peer] = Sender;
@@ -175,7 +179,8 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         _introducer.Move(addresses, Now);
     }
 
-    // Members of a private object learn of members alone. Who they are it has to be asked, and it may have to wake for that.
+    // For a private object, only members are introduced, and only to members.
+    // The member list must be requested from the object, which may reactivate a passivated object.
     private async Task<Judged> JudgeAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> news, ActorSystem system)
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();
@@ -185,7 +190,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         int asked = 0;
         foreach (var (id, hasOthers) in news.Where(one => isPrivate.GetValueOrDefault(one.Object)))
         {
-            // One is enough for who is to learn of this node alone.
+            // If the peer is to learn only about this node, one object is enough.
             bool isOfUse = _setup.IsMember && (hasOthers || members.Count == 0);
             if (isOfUse && ++asked > PrivateMax) break;
             members.Add(id, isOfUse ? await MembersOfAsync(id).ConfigureAwait(false) : Nobody);
@@ -203,7 +208,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         }
         catch (AskTimeoutException)
         {
-            return Nobody;   // until there is news again
+            return Nobody;   // The object is asked again when there is a new introduction to send.
         }
     }
 
@@ -232,21 +237,23 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     private static readonly IReadOnlySet<KeyId> Nobody = new HashSet<KeyId>();
     private static readonly TimeSpan GatherFor = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
-    private const int PrivateMax = 32;   // private objects that one peer may have woken for it in a minute
+    private const int PrivateMax = 32;   // The number of private objects that may be reactivated for one peer in each round of introductions.
 }
 
-/// <summary>Parts and settings of what introduces members.</summary>
-/// <param name="Self">Our own key id.</param>
-/// <param name="Announce">Addresses under which others can dial this node, as far as they were set.</param>
-/// <param name="IsMember">Whether private objects are here for their members: a relay hosts those of others, and tells nobody of them.</param>
-/// <param name="PeersWanted">With so many peers of an object no further one is dialled for it.</param>
-/// <param name="Clock">The wall clock, by which members are forgotten.</param>
-/// <param name="Journal">Tells which objects are private.</param>
-/// <param name="Mesh">Dials.</param>
-/// <param name="Objects">Says who the members of a private object are.</param>
+/// <summary>Dependencies and settings of a <see cref="PeerExchangeActor"/>.</summary>
+/// <param name="Self">This node's key id.</param>
+/// <param name="Announce">The configured addresses at which peers can dial this node. May be empty.</param>
+/// <param name="IsMember">
+/// True if this node holds private objects as a member. False on a relay, which hosts them for others and introduces no peers for them.
+/// </param>
+/// <param name="PeersWanted">The number of connected peers at which no further peer is dialled for an object.</param>
+/// <param name="Clock">The wall clock, by which known peers expire.</param>
+/// <param name="Journal">The store, which shows whether an object is private.</param>
+/// <param name="Mesh">The mesh, which dials the introduced peers.</param>
+/// <param name="Objects">The object registry, which is asked for the members of a private object.</param>
 internal sealed record PeerExchangeSetup(
     KeyId Self, IReadOnlyList<Uri> Announce, bool IsMember, int PeersWanted, TimeProvider Clock, IJournal Journal, IActorRef Mesh, IActorRef Objects)
 {
-    /// <summary>Those who were met before.</summary>
+    /// <summary>The stored list of known peers.</summary>
     public StoredAcquaintances Members { get; } = new(Journal);
 }

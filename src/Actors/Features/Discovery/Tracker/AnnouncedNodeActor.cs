@@ -3,7 +3,9 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Tells the announcer, wherever it runs, that this node is up, where peers dial it, and which trackers it knows.</summary>
+/// <summary>
+/// Periodically reports this node's addresses and trackers to the <see cref="AnnouncerActor"/>, which may run on another node of the cluster.
+/// </summary>
 internal sealed class AnnouncedNodeActor : HandlerActor, IWithTimers
 {
     private readonly IReadOnlyList<string> _addresses;
@@ -11,8 +13,8 @@ internal sealed class AnnouncedNodeActor : HandlerActor, IWithTimers
     private readonly SortedSet<string> _trackers = new(StringComparer.Ordinal);
     private IActorRef _announcer = ActorRefs.Nobody;
 
-    /// <param name="addresses">Where peers dial this node.</param>
-    /// <param name="start">Starts the announcer; answers where to find it.</param>
+    /// <param name="addresses">The addresses at which peers can dial this node.</param>
+    /// <param name="start">Starts the announcer, and returns a reference through which it can be reached.</param>
     public static Props Props(IReadOnlyList<string> addresses, Func<IActorContext, IActorRef> start) =>
         Akka.Actor.Props.Create(() => new AnnouncedNodeActor(addresses, start));
 
@@ -27,7 +29,7 @@ internal sealed class AnnouncedNodeActor : HandlerActor, IWithTimers
         Receive<Tick>(_ => TellWhere());
     }
 
-    /// <summary>Announce to this tracker, too.</summary>
+    /// <summary>Adds a tracker to which the node is announced.</summary>
     internal sealed record AnnounceTo(TrackerAddress Tracker);
 
     private sealed record Tick

@@ -5,11 +5,12 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Announces nodes that act as one peer: one announcement to each tracker, with the addresses of all that are up. There is one among them.</summary>
+/// <summary>Singleton that announces a group of nodes as one peer. Each tracker receives one announcement with the addresses of all running nodes.</summary>
 /// <remarks>
-/// They have one key, and a tracker keeps the last announcement of a key: if each spoke for itself, peers would find the one that spoke last. Their
-/// topics are the same, so those of the node that it runs at are announced. It starts over where it moves to, long before what it
-/// announced expires, and says no goodbye as long as there is another node to go on.
+/// The nodes share one key, and a tracker stores only the latest announcement of a key.
+/// If each node announced itself, peers would find only the node that announced last.
+/// All nodes have the same topics, so the singleton announces the topics of its own node.
+/// After moving to another node, it starts again long before its announcements expire. It does not withdraw them while another node can take over.
 /// </remarks>
 internal sealed class AnnouncerActor : HandlerActor, IWithTimers
 {
@@ -20,8 +21,8 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
     private IReadOnlyList<string> _addresses = [];
     private DiscoveryProtocol.Carried _carried = new([]);
 
-    /// <param name="discovery">Knows the topics.</param>
-    /// <param name="setup">How to talk to a tracker.</param>
+    /// <param name="discovery">The discovery actor, which supplies the topics.</param>
+    /// <param name="setup">Returns the client setup for a tracker.</param>
     public static Props Props(IActorRef discovery, Func<TrackerAddress, TrackerClientSetup> setup) =>
         Akka.Actor.Props.Create(() => new AnnouncerActor(discovery, setup));
 
@@ -40,7 +41,7 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
             _carried = carried;
             foreach (var client in _clients.Values) client.Tell(carried);
         });
-        Receive<DiscoveryProtocol.Find>(_ => { });   // each node asks for itself
+        Receive<DiscoveryProtocol.Find>(_ => { });   // Each node queries the trackers itself.
     }
 
     private sealed record Settled
@@ -52,7 +53,7 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
 
     protected override void PreStart() => _discovery.Tell(new DiscoveryProtocol.AddSource(Self, Priority));
 
-    // What is announced where is not to be forgotten.
+    // Resume a failed client instead of restarting it, because a restart would lose the record of its announcements.
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume);
 
@@ -66,7 +67,7 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
         ChangeSoon();
     }
 
-    // All nodes are told of once: where this starts over, each of them says that it is there.
+    // Wait for more changes, so that one announcement covers all nodes. After the announcer restarts, each node reports separately.
     private void ChangeSoon()
     {
         if (!Timers.IsTimerActive(nameof(Settled))) Timers.StartSingleTimer(nameof(Settled), Settled.Instance, SettleFor);
@@ -89,8 +90,10 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>As many addresses as an announcement has room for: the first of each node, then the second of each, and so on.</summary>
-    /// <remarks>The order of the nodes makes no difference.</remarks>
+    /// <summary>
+    /// Merges the nodes' addresses up to the limit of an announcement: the first address of each node, then the second address of each, and so on.
+    /// </summary>
+    /// <remarks>The result does not depend on the order of the nodes.</remarks>
     internal static IReadOnlyList<string> Together(IEnumerable<IReadOnlyList<string>> nodes) =>
     [
         .. nodes.SelectMany(addresses => addresses.Select((address, rank) => (address, rank)))

@@ -2,11 +2,11 @@ using Hhs.Actors.Singletons;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Messages from nodes that act as one peer to their announcer.</summary>
+/// <summary>Messages to the <see cref="AnnouncerActor"/> from the nodes that it announces as one peer.</summary>
 internal static class AnnouncerProtocol
 {
-    /// <summary>A node is up, for as long as the sender lives. Said again and again.</summary>
-    /// <param name="Addresses">Where peers dial it.</param>
-    /// <param name="Trackers">To whom it is to be announced: addresses as people write them.</param>
+    /// <summary>Heartbeat of a node. The node counts as running until the sender terminates.</summary>
+    /// <param name="Addresses">The addresses at which peers can dial the node.</param>
+    /// <param name="Trackers">The trackers to announce the node to, as address strings.</param>
     internal sealed record Here(IReadOnlyList<string> Addresses, IReadOnlyList<string> Trackers) : ISingletonMessage;
 }

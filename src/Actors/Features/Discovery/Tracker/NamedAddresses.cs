@@ -2,11 +2,12 @@ using System.Net;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Filter of the addresses that a tracker names: which are dialled.</summary>
+/// <summary>Filter that decides which addresses from a tracker may be dialled. It prevents server-side request forgery.</summary>
 /// <remarks>
-/// The announcer chooses an address, and a dial asks for a WebSocket there. This machine's own services trust requests from here.
-/// Clouds give out credentials at link-local addresses. So both kinds are dialled only if the tracker is at such an address itself, as in a test.
-/// Addresses of a private network are always dialled: devices of one home meet by them.
+/// Any peer can announce any address, and dialling sends a WebSocket request to that address.
+/// Services on this machine trust loopback requests, and cloud providers serve credentials at link-local addresses.
+/// So both kinds are dialled only if the tracker itself has such an address, as in a test.
+/// Addresses in private networks are always dialled, because devices in one home connect through them.
 /// </remarks>
 internal static class NamedAddresses
 {

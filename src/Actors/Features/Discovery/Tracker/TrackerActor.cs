@@ -10,10 +10,13 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>A tracker: remembers who announced which topics, and tells whoever asks. It sees ids and addresses, and no content.</summary>
+/// <summary>
+/// Tracker server. Records which peers have announced which topics, and answers queries for them. It sees ids and addresses, but no content.
+/// </summary>
 /// <remarks>
-/// Ask it <see cref="TrackerProtocol.GetReady"/> to learn when it listens. What one connection does wrong ends that
-/// connection. Bounds are in <see cref="TrackerServerSettings"/>. Source: docs/protocol/trackers.md.
+/// Send <see cref="TrackerProtocol.GetReady"/> to wait until the tracker is listening.
+/// A protocol violation closes only the offending connection. <see cref="TrackerServerSettings"/> holds the limits.
+/// Source: docs/protocol/trackers.md.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
@@ -23,7 +26,7 @@ namespace Hhs.Actors.Tracker;
     private readonly TrackerRegistry _registry;
     private readonly RequestQuota<KeyId> _perKey;
     private readonly RequestQuota<string> _perHost;
-    private readonly HashSet<IActorRef> _connections = [];   // also those that have lost their place and are being closed
+    private readonly HashSet<IActorRef> _connections = [];   // Includes evicted connections that are still closing.
     private readonly ConnectionPlaces<IActorRef> _places;
     private readonly Listeners _listeners = new();
     private readonly TimeProvider _clock;
@@ -33,19 +36,21 @@ namespace Hhs.Actors.Tracker;
     private bool _changed;
     private long _number, _counted, _displaced, _turnedAway;
 
-    /// <summary>Props of a tracker.</summary>
+    /// <summary>Returns the props that start a tracker.</summary>
     public static Props Props(TrackerSetup setup) => Akka.Actor.Props.Create(() => new TrackerActor(setup));
 
-    /// <summary>What one connection to a tracker may cost: a request comes in, an answer goes out, and neither is long.</summary>
+    /// <summary>
+    /// Returns the transport limits for a tracker. They are small, because each connection carries only one short request and one short response.
+    /// </summary>
     public static ConnectionLimits LimitsOf(TrackerServerSettings settings, ConnectionLimits transport) => transport with
     {
         FrameBytesMax = TrackerLimits.RequestBytesMax + SecureChannel.Overhead,
         ReceiveWindowBytes = TrackerLimits.RequestBytesMax,
         SendQueueBytesMax = 2 * TrackerLimits.ResponseBytesMax,
-        InboundMax = 2 * settings.ConnectionsMax,   // those without a place need some to be told so
+        InboundMax = 2 * settings.ConnectionsMax,   // Excess connections need a transport slot until the tracker has refused them.
     };
 
-    /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
+    /// <summary>Creates the actor. Start it through <see cref="Props"/> instead of calling this constructor.</summary>
     public TrackerActor(TrackerSetup setup)
     {
         _setup = setup;
@@ -58,7 +63,7 @@ namespace Hhs.Actors.Tracker;
         Become(_note.Enter(Starting));
     }
 
-    /// <summary>A client's request; answered by a <see cref="TrackerResponse"/>.</summary>
+    /// <summary>A request from an authenticated client. The reply is a <see cref="TrackerResponse"/>.</summary>
     internal sealed record Asked(KeyId KeyId, string Network, TrackerRequest Request);
 
     private sealed record Listening
@@ -91,7 +96,7 @@ namespace Hhs.Actors.Tracker;
             if (_setup.DataDirectory is { } directory) Load(directory);
             foreach (var address in _setup.Listen) Listen(address);
         }
-        catch (Exception failure)   // whatever it is, whoever asks is told
+        catch (Exception failure)   // Any startup failure becomes the reply to all later requests.
         {
             Fail(failure);
             return;
@@ -103,7 +108,7 @@ namespace Hhs.Actors.Tracker;
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        // Waits: whoever has seen the tracker stop may start it again on the same port and folder.
+        // Block until the listeners have closed and the store is saved, so that a new tracker can use the same port and folder immediately.
         _listeners.Close(StopWithin);
         if (_store is not null && _saving.Wait(StopWithin)) TrySave();
         _store?.Dispose();
@@ -111,7 +116,7 @@ namespace Hhs.Actors.Tracker;
         TrackerMetrics.Connections(-_connections.Count);
     }
 
-    // A connection that dies of our own bug takes nobody else's with it.
+    // A connection actor that throws is stopped, which affects no other connection.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("A connection failed");
 
@@ -231,7 +236,7 @@ namespace Hhs.Actors.Tracker;
         var (store, now, utc) = (_store, Now, _clock.GetUtcNow());
         var registrations = _registry.Registrations(now);
         var self = Self;
-        // Away from the mailbox, since the disk may take its time.
+        // Save in the background, because a slow disk must not block the actor.
         _saving = Task.Run(() =>
         {
             try
@@ -275,14 +280,14 @@ namespace Hhs.Actors.Tracker;
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(2);
 }
 
-/// <summary>Parts and settings of a tracker.</summary>
-/// <param name="Handshake">Its identity and key agreements.</param>
-/// <param name="Random">Randomness for handshakes and samples.</param>
-/// <param name="Transports">Transports by address scheme.</param>
-/// <param name="Listen">The addresses to accept connections on.</param>
-/// <param name="DataDirectory">Where announcements are kept over a restart; null keeps them in memory.</param>
-/// <param name="Settings">Bounds and paces.</param>
-/// <param name="Clock">The time; a test has its own.</param>
+/// <summary>Dependencies and settings of a <see cref="TrackerActor"/>.</summary>
+/// <param name="Handshake">The tracker's identity and key agreement algorithms.</param>
+/// <param name="Random">The source of randomness for handshakes and for sampling peers.</param>
+/// <param name="Transports">The transports, by address scheme.</param>
+/// <param name="Listen">The addresses on which to accept connections.</param>
+/// <param name="DataDirectory">The folder in which announcements are saved across restarts. Null keeps them only in memory.</param>
+/// <param name="Settings">The limits and intervals of the tracker.</param>
+/// <param name="Clock">The clock, which a test can replace.</param>
 [EditorBrowsable(Never)] public sealed record TrackerSetup(
     HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IReadOnlyList<Uri> Listen,
     string? DataDirectory, TrackerServerSettings Settings, TimeProvider Clock);

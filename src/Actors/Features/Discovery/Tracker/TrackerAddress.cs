@@ -4,13 +4,15 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Address of a tracker: <c>keyId@ws://host:port</c>, or <c>ws://host:port</c>, whose key is pinned at the first contact.</summary>
-/// <param name="KeyId">The key that it must prove; null for the one that was met first.</param>
+/// <summary>
+/// Address of a tracker: <c>keyId@ws://host:port</c> or <c>ws://host:port</c>. Without a key id, the tracker's key is pinned on first contact.
+/// </summary>
+/// <param name="KeyId">The key that the tracker must prove, or null to trust the key from the first contact.</param>
 /// <param name="Endpoint">The address to dial.</param>
 [JsonConverter(typeof(TrackerAddressConverter))]
 public sealed record TrackerAddress(KeyId? KeyId, Uri Endpoint)
 {
-    /// <summary>Reads what a person typed; false and the reason when it is not an address.</summary>
+    /// <summary>Parses an address that a user entered. Returns false and the reason if the text is not a valid address.</summary>
     public static bool TryParse(string text, out TrackerAddress address, out string why)
     {
         address = null!;

@@ -4,7 +4,7 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>A tracker's address in JSON: the text that people pass on.</summary>
+/// <summary>JSON converter that represents a tracker's address as a string.</summary>
 [EditorBrowsable(Never)] public sealed class TrackerAddressConverter : TextConverter<TrackerAddress>
 {
     /// <inheritdoc/>

@@ -11,11 +11,12 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>A source of discovery: one tracker. Announces what is carried, leaves what is not, asks for peers.</summary>
+/// <summary>Discovery source for one tracker. Announces the node's topics, withdraws closed topics, and queries the tracker for peers.</summary>
 /// <remarks>
-/// What to say when is up to <see cref="TrackerSchedule"/>. A tracker without a key in its address is held to the one that it proved first; one
-/// that proves another is not told anything, and reported. What it names are mere candidates. The last goodbye is said when the
-/// actor stops, for which that waits up to <see cref="TrackerClientSettings.LeaveTimeout"/>.
+/// <see cref="TrackerSchedule"/> decides which request to send and when.
+/// If the tracker's address has no key, the key from the first contact is pinned.
+/// A tracker that proves a different key receives no request, and is reported. The peers that a tracker returns are only candidates.
+/// When the actor stops, it withdraws its announcements, and waits up to <see cref="TrackerClientSettings.LeaveTimeout"/> for that.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class TrackerClientActor : HandlerActor, IWithTimers
 {
@@ -26,10 +27,10 @@ namespace Hhs.Actors.Tracker;
     private readonly Dictionary<string, Dictionary<IActorRef, DiscoveryProtocol.Find>> _askers = new(StringComparer.Ordinal);
     private string? _trouble;
 
-    /// <summary>Props of a client.</summary>
+    /// <summary>Returns the props that start a tracker client.</summary>
     public static Props Props(TrackerClientSetup setup) => Akka.Actor.Props.Create(() => new TrackerClientActor(setup));
 
-    /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
+    /// <summary>Creates the actor. Start it through <see cref="Props"/> instead of calling this constructor.</summary>
     public TrackerClientActor(TrackerClientSetup setup)
     {
         ActorNote.Begin(Context, "announces objects to a tracker, asks it for peers").About = setup.Tracker.ToString();
@@ -44,7 +45,7 @@ namespace Hhs.Actors.Tracker;
         Receive<TimerTick>(_ => Carry(new TrackerScheduleInput.TimerFired(Now)));
     }
 
-    /// <summary>Announce these addresses from now on.</summary>
+    /// <summary>Replaces the addresses that are announced.</summary>
     internal sealed record SetAddresses(IReadOnlyList<string> Addresses);
 
     private sealed record TimerTick
@@ -59,8 +60,8 @@ namespace Hhs.Actors.Tracker;
     protected override void PostStop()
     {
         if (_schedule.Goodbye() is not { } goodbye || _schedule.Failures > 0 || _setup.IsSucceeded()) return;
-        // The second place that waits, and not for long: without a goodbye others dial us in vain until the announcement expires.
-        // Our own children have stopped by now, and those of the user guardian may be about to.
+        // Block briefly to withdraw the announcements, because peers would otherwise dial this node in vain until they expire.
+        // Use a system actor, because this actor's children have stopped, and the user guardian may be about to stop its children.
         var said = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
@@ -68,12 +69,12 @@ namespace Hhs.Actors.Tracker;
         }
         catch (InvalidOperationException)
         {
-            return;   // the system is too far gone
+            return;   // The actor system is already shutting down.
         }
         said.Task.Wait(_setup.Settings.LeaveTimeout);
     }
 
-    // An exchange that dies of our own bug has reported itself as failed.
+    // An exchange actor that throws is stopped, and reports its own failure when it stops.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("An exchange with a tracker failed");
 
@@ -114,7 +115,7 @@ namespace Hhs.Actors.Tracker;
         return $"it proved another key ({proved}) than {_keys.Expected}, {source}, and was told nothing. {advice}";
     }
 
-    // The same trouble again is no news.
+    // Log a repeated error only once, but publish every occurrence.
     private void Trouble(Reject? why, string detail)
     {
         if (_trouble != detail) _log.Warning("The tracker {0}: {1}", _setup.Tracker, detail);
@@ -138,7 +139,7 @@ namespace Hhs.Actors.Tracker;
                 break;
             case TrackerScheduleEffect.Found(var topic, var candidates): OnFound(topic, candidates); break;
             case TrackerScheduleEffect.Refused(var message): Trouble(new(RejectCode.Declined, message), $"it refused a request: {message}"); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
@@ -155,14 +156,14 @@ namespace Hhs.Actors.Tracker;
     }
 }
 
-/// <summary>Parts and settings of a tracker's client.</summary>
-/// <param name="Tracker">The tracker.</param>
-/// <param name="Handshake">Our identity and key agreements.</param>
-/// <param name="Random">Randomness for handshakes, jitter and the choice of candidates.</param>
-/// <param name="Transports">Transports by address scheme.</param>
-/// <param name="Journal">Remembers the key of a tracker that was met without one.</param>
-/// <param name="Announce">The addresses to announce, as others can dial them: see <see cref="AnnouncedAddresses"/>. None: nothing is announced.</param>
-/// <param name="Settings">Paces and bounds.</param>
+/// <summary>Dependencies and settings of a <see cref="TrackerClientActor"/>.</summary>
+/// <param name="Tracker">The tracker's address.</param>
+/// <param name="Handshake">This node's identity and key agreement algorithms.</param>
+/// <param name="Random">The source of randomness for handshakes, jitter and the choice of candidates.</param>
+/// <param name="Transports">The transports, by address scheme.</param>
+/// <param name="Journal">The store, which saves the pinned key of a tracker whose address has no key.</param>
+/// <param name="Announce">The dialable addresses to announce: see <see cref="AnnouncedAddresses"/>. If the list is empty, nothing is announced.</param>
+/// <param name="Settings">The intervals and limits of the client.</param>
 [EditorBrowsable(Never)] public sealed record TrackerClientSetup(
     TrackerAddress Tracker, HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IJournal Journal,
     IReadOnlyList<string> Announce, TrackerClientSettings Settings)
@@ -170,6 +171,6 @@ namespace Hhs.Actors.Tracker;
     /// <summary>See <see cref="TrackerSchedule.Instance"/>.</summary>
     internal string? Instance { get; init; }
 
-    /// <summary>Whether somebody else goes on announcing the same when this client stops.</summary>
+    /// <summary>Returns true if another node will continue the announcements after this client stops, so that they must not be withdrawn.</summary>
     internal Func<bool> IsSucceeded { get; init; } = () => false;
 }

@@ -10,7 +10,9 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>One client of a tracker: the handshake, one request, one answer, the end. What it does wrong ends this connection and nothing else.</summary>
+/// <summary>
+/// Serves one client of a tracker: performs the handshake, answers one request, and closes. A protocol violation closes only this connection.
+/// </summary>
 internal sealed class TrackerConnectionActor : SecureLinkActor
 {
     private readonly TrackerSetup _setup;
@@ -29,7 +31,7 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
 
     protected override void PostStop()
     {
-        // Originals look whether a tracker is there before they talk to it: closed without a word is no fault.
+        // TypeScript peers test whether a tracker is reachable by connecting and closing without sending anything. That is not a fault.
         if (!_asked && (HasHeard || Ending is not null))
         {
             TrackerMetrics.Fault(Ending?.Code.ToString() ?? "Remote");
@@ -42,7 +44,7 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
 
     protected override void OnMessage(ReadOnlySpan<byte> message)
     {
-        if (_asked) return;   // one request a connection
+        if (_asked) return;   // Each connection may send only one request.
         _asked = true;
         if (TrackerRequest.TryDecode(message, out var request, out var why))
         {
@@ -55,7 +57,7 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
         Answer(TrackerResponse.ToUnreadable(why));
     }
 
-    /// <summary>The place is another's.</summary>
+    /// <summary>Evicts this connection to free its slot for a new connection, unless its request has already arrived.</summary>
     internal sealed record GiveWay
     {
         public static readonly GiveWay Instance = new();

@@ -8,7 +8,7 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>One request to a tracker, over a connection of its own: dial, handshake, request, answer, the end.</summary>
+/// <summary>Sends one request to a tracker over a new connection: dials, performs the handshake, sends the request, reads the response, and closes.</summary>
 internal sealed class TrackerExchangeActor : SecureLinkActor
 {
     private readonly TrackerClientSetup _setup;
@@ -19,7 +19,9 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
     private KeyId _remote;
     private bool _reported;
 
-    /// <summary>Props of an exchange; the report is called once, with <see cref="Answered"/> or <see cref="Failed"/>, from the actor's thread.</summary>
+    /// <summary>
+    /// Returns the props of an exchange. The callback is called once, on the actor's thread, with <see cref="Answered"/> or <see cref="Failed"/>.
+    /// </summary>
     public static Props Props(TrackerClientSetup setup, KeyId? expected, TrackerRequest request, Action<object> report) =>
         Akka.Actor.Props.Create(() => new TrackerExchangeActor(setup, expected, request, report));
 
@@ -31,10 +33,10 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
         ReceiveMore();
     }
 
-    /// <summary>The tracker proved its key and answered.</summary>
+    /// <summary>The tracker has proved its key and sent a response.</summary>
     public sealed record Answered(KeyId KeyId, TrackerResponse Response);
 
-    /// <summary>There was no answer.</summary>
+    /// <summary>The exchange ended without a valid response.</summary>
     public sealed record Failed(Reject? Why, string Detail);
 
     private sealed record Dialled(DialledConnection Connection);
@@ -55,7 +57,7 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
             Self.Tell(new DialFailed($"no transport for '{endpoint.Scheme}://', use one of {schemes}"));
             return;
         }
-        // Over all, whatever the handshake and the transport allow for themselves.
+        // This timeout covers the whole exchange, regardless of the timeouts of the transport and the handshake.
         Timers.StartSingleTimer(nameof(TooLate), TooLate.Instance, _setup.Settings.ExchangeTimeout);
         DialledConnection.DialAsync(transport, endpoint, _dialling.Token)
             .PipeTo(Self, success: c => new Dialled(c), failure: why => new DialFailed(why.GetBaseException().Message));

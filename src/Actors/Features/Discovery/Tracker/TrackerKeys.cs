@@ -4,7 +4,9 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Key that a tracker must prove: the one in its address, or else the one that was met there first, which the journal remembers.</summary>
+/// <summary>
+/// Trust on first use for a tracker's key. The expected key comes from the tracker's address, or else from the first contact, and is then saved in the store.
+/// </summary>
 internal sealed class TrackerKeys
 {
     private readonly IJournal _journal;
@@ -18,13 +20,13 @@ internal sealed class TrackerKeys
         Expected = tracker.KeyId ?? Stored();
     }
 
-    /// <summary>The key that must be proved; null if any will do.</summary>
+    /// <summary>The key that the tracker must prove, or null if any key is accepted.</summary>
     public KeyId? Expected { get; private set; }
 
-    /// <summary>Whether the key came from the address, and not from the first contact.</summary>
+    /// <summary>True if the key came from the tracker's address instead of from the first contact.</summary>
     public bool IsPinned { get; }
 
-    /// <summary>Holds the tracker to this key from now on; false if there was one already.</summary>
+    /// <summary>Saves the key as the tracker's expected key. Returns false and does nothing if a key is already expected.</summary>
     public bool TryLearn(KeyId key)
     {
         if (Expected is not null) return false;

@@ -42,7 +42,7 @@ internal static class TrackerMetrics
 
     internal static void Connections(int change) => Open.Add(change);
 
-    // Also a change of nothing: from then on the instruments are there to be seen.
+    // Record a change of zero too, so that the instrument appears in the metrics from the start.
     internal static void Announcements(long change) => Held.Add(change);
 
     internal static void WasCrowded(string outcome, long count)

@@ -2,24 +2,25 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Bounds and paces of a tracker. HOCON: <c>hhs.tracker</c>.</summary>
+/// <summary>Limits and intervals of a tracker server. HOCON: <c>hhs.tracker</c>.</summary>
 public sealed record TrackerServerSettings
 {
-    /// <summary>Most connections at once.</summary>
+    /// <summary>The maximum number of concurrent connections.</summary>
     /// <remarks>
-    /// A further one replaces the oldest without a request, from the network that has most of those. If all have made a request, it is closed.
+    /// At the limit, a new connection evicts the oldest connection that has not sent its request, from the network with the most such
+    /// connections. If all connections have sent their requests, the new connection is closed.
     /// </remarks>
     public int ConnectionsMax { get; init; } = 1024;
 
-    /// <summary>Connections at once from one address; a further one is closed.</summary>
+    /// <summary>The maximum number of concurrent connections from one address. Further connections are closed.</summary>
     public int ConnectionsPerAddressMax { get; init; } = 32;
 
-    /// <summary>Longest handshake, and longest wait for the request after it; then the connection is closed.</summary>
+    /// <summary>The timeout for the handshake, and for the request after it. A slower connection is closed.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often what has expired is forgotten, and what has changed is saved.</summary>
+    /// <summary>The interval at which expired announcements are removed and changes are saved.</summary>
     public TimeSpan SweepEvery { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Bounds of what is held and asked.</summary>
+    /// <summary>The limits on stored announcements and on request rates.</summary>
     public TrackerSettings Registry { get; init; } = new();
 }

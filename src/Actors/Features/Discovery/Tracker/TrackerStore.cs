@@ -7,18 +7,18 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>A tracker's announcements on disk, so that a restart does not make every object unfindable for a minute.</summary>
+/// <summary>Saves a tracker's announcements to disk, so that objects can still be found right after a restart.</summary>
 /// <remarks>
-/// One file, written whole under another name and moved: after a crash there is the former snapshot or the new one. What is
-/// lost with the time since the last snapshot is announced again by its owners before long. A line that cannot be read is left out.
-/// See docs/decisions.md. Not safe for use by two threads at once.
+/// The file is written completely under a temporary name and then renamed, so a crash leaves either the old or the new snapshot.
+/// Peers soon repeat any announcements that were made after the last snapshot. Unreadable lines are skipped. See docs/decisions.md.
+/// This class is not thread-safe.
 /// </remarks>
 internal sealed class TrackerStore : IDisposable
 {
     private readonly FileStream _lock;
     private readonly string _path;
 
-    /// <exception cref="JournalException">Another tracker uses the folder, or it cannot be written to.</exception>
+    /// <exception cref="JournalException">Another tracker uses the folder, or the folder is not writable.</exception>
     public TrackerStore(string directory)
     {
         DataFolder.Prepare(directory);
@@ -26,10 +26,10 @@ internal sealed class TrackerStore : IDisposable
         _lock = StoreLock.Take(_path);
     }
 
-    /// <summary>Reads the snapshot; nothing if there is none.</summary>
-    /// <param name="now">The registry's clock, which the times are told on.</param>
-    /// <param name="utc">The wall clock, which the file is written by.</param>
-    /// <param name="damaged">Lines that could not be read.</param>
+    /// <summary>Reads the snapshot. Returns an empty list if there is no snapshot.</summary>
+    /// <param name="now">The current time on the registry's clock, to which the expiry times are converted.</param>
+    /// <param name="utc">The current wall-clock time. The file stores expiry times by this clock.</param>
+    /// <param name="damaged">The number of lines that could not be read.</param>
     public IReadOnlyList<TrackerRegistration> Load(TimeSpan now, DateTimeOffset utc, out int damaged)
     {
         damaged = 0;
@@ -49,7 +49,7 @@ internal sealed class TrackerStore : IDisposable
         return read;
     }
 
-    /// <summary>Writes a snapshot; it is on the disk when the call returns.</summary>
+    /// <summary>Writes a snapshot, and flushes it to disk before returning.</summary>
     public void Save(IReadOnlyList<TrackerRegistration> registrations, TimeSpan now, DateTimeOffset utc)
     {
         string draft = _path + ".new";
@@ -101,9 +101,9 @@ internal sealed class TrackerStore : IDisposable
         return new(topic, new(keyId, addresses), network, now + TimeSpan.FromMilliseconds(left)) { Instance = map.Text("instance") };
     }
 
-    /// <summary>Name of the file in a data folder.</summary>
+    /// <summary>The name of the snapshot file in the data folder.</summary>
     public const string Name = "tracker.announcements";
 
     private const string Header = "hhs tracker announcements, version 1";
-    private const double FarAhead = 1e9;   // the registry knows what is too far
+    private const double FarAhead = 1e9;   // In milliseconds. This only prevents an overflow: the registry applies the real limit.
 }
