@@ -13,7 +13,7 @@ internal static class DialFailure
             switch (cause)
             {
                 case SocketException when DialableAddresses.IsUnspecified(address):
-                    return $"{address.Host} is for listening, and leads to no other machine: put that machine's address or name in its place";
+                    return $"{address.Host} is for listening, and cannot be dialled: use the other machine's address or name instead";
                 case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData }:
                     return "no machine of that name is found: check the name, and whether this machine is online";
                 case AuthenticationException { InnerException: null } when cause.Message.Contains("frame", StringComparison.Ordinal):

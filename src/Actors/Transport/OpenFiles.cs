@@ -48,7 +48,7 @@ internal static class OpenFiles
         // Halve the count, because the same number of connections can be waiting for their WebSocket upgrade.
         int most = Math.Max(LeastConnections, ((Max ?? int.MaxValue) - Reserve) / 2);
         if (limits.InboundMax <= most) return limits;
-        warn($"No more than {most} connections are taken at a time, instead of {limits.InboundMax}: only {Max} files can be open; {Advice}");
+        warn($"No more than {most} connections are accepted at a time, instead of {limits.InboundMax}: only {Max} files can be open; {Advice}");
         return limits with { InboundMax = most };
     }
 

@@ -64,7 +64,7 @@ internal sealed class ServerCertificate
         {
             throw new TransportException(
                 $"the certificate for wss:// cannot be used ({_certificate}, key {_key}): {failure.Message} "
-                + "Both must be PEM, the key not encrypted, and belong together.",
+                + "Both files must be PEM, and the key must be unencrypted and match the certificate.",
                 failure);
         }
     }

@@ -48,7 +48,7 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
         catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
         {
             if (_isSilent) SyncMetrics.ConnectionRefused("no frame in time");
-            string why = _isSilent ? "connected, and sent nothing in time" : $"half a frame, and no more of it in {_patience.TotalSeconds} s";
+            string why = _isSilent ? "connected, and sent nothing in time" : $"the rest of a frame did not arrive within {_patience.TotalSeconds} s";
             throw new FrameFaultException(RejectCode.TimedOut, why, late);
         }
     }

@@ -50,7 +50,7 @@ public sealed class DialableAddressesTests
     }
 
     [Fact]
-    public void A_failed_dial_of_an_unspecified_address_says_what_to_put_in_its_place() => Assert.Contains("that machine's address",
+    public void A_failed_dial_of_an_unspecified_address_says_what_to_put_in_its_place() => Assert.Contains("the other machine's address",
         DialFailure.WordsOf(new SocketException((int)SocketError.ConnectionRefused), new("ws://0.0.0.0:4000/stand")), StringComparison.Ordinal);
 
     private static string Text(IEnumerable<Uri> addresses) => string.Join(' ', addresses.Select(address => address.OriginalString));

@@ -160,7 +160,7 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
     {
         var tls = given ? _certificates.Tls with { Key = _certificates.SelfSigned("other").Key } : new();
         var failure = await Assert.ThrowsAsync<TransportException>(() => Listen(tls));
-        Assert.Contains(given ? "belong together" : "--tls-cert", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(given ? "match the certificate" : "--tls-cert", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -184,7 +184,7 @@ public sealed class WebSocketTransportTests : TransportContract
     }
 
     [Theory]
-    [InlineData(SocketError.AccessDenied, "may not take port 80")]
+    [InlineData(SocketError.AccessDenied, "may not listen on port 80")]
     [InlineData(SocketError.AddressAlreadyInUse, "stop the program")]
     [InlineData(SocketError.AddressNotAvailable, "one of this machine's")]
     public void What_to_do_about_an_address_depends_on_why_it_is_refused(SocketError why, string says) => Assert.Contains(says, ListenAddress.Advice(why, 80));

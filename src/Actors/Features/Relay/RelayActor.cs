@@ -76,7 +76,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<DeclinedLooked>(OnDeclinedLooked);
         Receive<Named>(OnNamed);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
-        Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, which is tried again: {1}", failed.Id, failed.Why));
+        Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
         Receive<Terminated>(gone => OnDeskGone(gone.ActorRef));
         Receive<SweepTick>(_ => OnSweep());
     }
@@ -315,7 +315,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             Decline(attachment, bound);
             return;
         }
-        var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored: beyond {Setting(bound)}");
+        var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored, which exceeds {Setting(bound)}");
         RelayMetrics.Stopped(bound.ToString());
         _log.Warning("Object {0} is no longer synced: {1}", id, why);
         Change(id, TopicMode.Dormant);
@@ -369,7 +369,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         }
         catch (JournalException refused)   // A relay with a full store must still serve objects. The next sweep retries the write.
         {
-            _log.Info("The use of object {0} is stored later: {1}", id, refused.Message);
+            _log.Info("The last use of object {0} could not be saved, and will be saved later: {1}", id, refused.Message);
         }
     }
 
@@ -452,7 +452,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         _refusals.Add(new(attachment.Owner, bound == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
         RelayMetrics.Stopped(bound.ToString());
-        _log.Info("Attachment {0} is declined: attachments get four fifths of {1}", attachment.Id, Setting(bound));
+        _log.Info("Attachment {0} is declined: attachments may use only four fifths of {1}", attachment.Id, Setting(bound));
         Change(attachment.Id, TopicMode.Dormant);
         LookAtDeclined(attachment.Id);
     }

@@ -82,7 +82,7 @@ internal sealed class StandbyActor : SecureLinkActor
                 Stay();
                 _isStanding = true;
                 Context.Parent.Tell(new StandbyKeeperActor.Standing());
-                _log.Info("Callers come by {0}", _setup.Relay);
+                _log.Info("Peers can now reach this node through the relay {0}", _setup.Relay);
                 Context.System.EventStream.Publish(new BlindRelayStatus(_setup.Relay, null));
                 break;
             case BlindRelayMessage.Refused(var reason): End(new(RejectCode.Declined, reason)); break;

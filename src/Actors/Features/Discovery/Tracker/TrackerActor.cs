@@ -168,7 +168,7 @@ namespace Hhs.Actors.Tracker;
             _log.Warning(
                 "{0} lines of {1} in {2} could not be read, and were left out: those peers announce again", damaged, TrackerStore.Name, directory);
         }
-        _log.Info("{0} announcements are still good from before", restored);
+        _log.Info("Restored {0} announcements that have not expired", restored);
         Count();
     }
 

@@ -90,7 +90,7 @@ namespace Hhs.Actors.Tracker;
     {
         if (_keys.TryLearn(answered.KeyId))
         {
-            _log.Info("The tracker {0} is {1}, and must be from now on", _setup.Tracker, answered.KeyId);
+            _log.Info("The tracker {0} has the key {1}, which is pinned from now on", _setup.Tracker, answered.KeyId);
             Context.System.EventStream.Publish(new TrackerProtocol.TrackerLearnt(_setup.Tracker, answered.KeyId));
         }
         TrackerMetrics.Exchanged(answered.Response is TrackerResponse.Error ? "refused" : "answered");

@@ -159,7 +159,7 @@ public sealed class TrackerClientTests : IAsyncLifetime
         var one = _bench.Connect(first.Unpinned, journal: journal);
         one.Carry(Topic);
         await first.Holds(1);
-        await _bench.Log.Says("and must be from now on");
+        await _bench.Log.Says("which is pinned from now on");
         await one.StopAsync();
         await first.StopAsync();
 
