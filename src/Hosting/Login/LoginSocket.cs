@@ -15,40 +15,72 @@ using Microsoft.Extensions.Logging;
 
 namespace Hhs.Hosting;
 
-/// <summary>WebSocket of a logged-in user. It answers the device's questions in their order, and keeps the allow list of its session.</summary>
-internal sealed partial class LoginSocket(WebSocket socket, string remote, LoginDevice login, HhsNode node, HhsUsers users, ServedObjects served, ILogger log)
+/// <summary>The server's side of a logged-in device's WebSocket. It decides which objects the device may sync.</summary>
+/// <remarks>
+/// <para>
+/// The socket carries two kinds of messages. Sync frames pass through to the node's session actor, for which this class is
+/// an ordinary connection. Login messages, which open a collection or sign out, are handled in this class.
+/// The other inputs are a periodic timer, and the calls of <see cref="HhsUsers"/> after a user's rights have changed.
+/// </para>
+/// <para>
+/// To open a collection, the socket calls the app's <see cref="AccessCallback"/>, and <see cref="UserRights"/> grants or revokes
+/// the write permission. The outputs are a new <see cref="AllowList"/> for the session, and a response to the device.
+/// <see cref="LoginEndpoint"/> authenticates the request and creates the socket. <see cref="CopiedFiles"/> decides about attachments.
+/// </para>
+/// <para>
+/// The socket's reader, the session actor, the timer and the app all call this class, from different threads.
+/// Requests and checks wait in one queue, and run one at a time with a rate limit. Only queued work changes the open collections.
+/// A change of rights also takes the user's lock in <see cref="HhsUsers"/>, because a user can have several sockets.
+/// </para>
+/// <para>
+/// The allow list starts empty, and contains only the objects of open collections. It is emptied before this class closes the socket.
+/// No request runs before the device's key is authenticated and registered for the user.
+/// The check for a revoked login bypasses the queue, so a callback that hangs cannot delay a revocation.
+/// The device never receives the text of an exception from the app's callback. Source: docs/protocol/login.md.
+/// </para>
+/// </remarks>
+internal sealed partial class LoginSocket(
+    WebSocket socket, string remote, LoginDevice login, HhsNode node, HhsUsers users, ServedObjects served, ILogger log)
     : WebSocketConnection(socket, null, remote, node.Limits), ILoginConnection
 {
-    private readonly SemaphoreSlim _sending = new(1), _turn = new(0);   // the first turn begins when the device is bound to its user
+    private readonly SemaphoreSlim _sending = new(1);
+
+    // The queue of requests and checks. It is first released when the device has been registered for its user.
+    private readonly SemaphoreSlim _turn = new(0);
     private readonly Pace _pace = Pace.Allowing(users.Options.NamesMax, RequestEvery);
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly CopiedFiles _files = new(node);
-    private ImmutableDictionary<string, (LoginMessage.Open Asked, LoginMessage.Opened Told)> _opened =
+
+    // The open collections by name, each with the device's request and the last response.
+    private ImmutableDictionary<string, (LoginMessage.Open Request, LoginMessage.Opened Response)> _opened =
         ImmutableDictionary.Create<string, (LoginMessage.Open, LoginMessage.Opened)>(StringComparer.Ordinal);
-    private volatile ImmutableHashSet<string> _topics = [];
+    private volatile ImmutableHashSet<string> _topics = [];   // The ids of the objects on the allow list.
     private volatile bool _isOver;
     private IActorRef _session = ActorRefs.Nobody;
     private PublicKey? _key;
-    private int _waiting;
-    private bool _hasNews;
+    private int _waiting;   // The number of requests and checks in the queue.
+    private bool _hasNews;   // True if the user's rights have changed since the last full check.
 
-    /// <summary>The device's key, once it is proved.</summary>
+    /// <summary>The id of the device's key, or null until the handshake has authenticated it.</summary>
     public KeyId? Key => _key?.KeyId;
 
     private LoginDevice Device => login with { Key = Key ?? default };
 
-    /// <summary>Runs the session until the socket ends, or a token is cancelled.</summary>
+    /// <summary>Runs the session until the socket closes or the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken end)
     {
         users.Add(this, login.User, node);
         await SayAsync(new LoginMessage.Welcome($"{login.User}", node.KeyId)).ConfigureAwait(false);
         node.Accept(this);
-        using var checks = users.Time.CreateTimer(state => _ = CheckAsync(isNews: false), null, users.Options.CheckEvery, users.Options.CheckEvery);
+        using var checks = users.Time.CreateTimer(
+            state => _ = CheckAsync(isNews: false), null, users.Options.CheckEvery, users.Options.CheckEvery);
         await Ended.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         End("the login has expired, or the server stops");
-        await Ended.WaitAsync(RequestEvery * 500, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // or the node is gone
+
+        // This wait has a timeout, because the connection never reports its end if the node has already stopped.
+        await Ended.WaitAsync(RequestEvery * 500, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         users.Remove(this);
-        if (_key is null) _turn.Release();
+        if (_key is null) _turn.Release();   // Without a handshake, nothing else would release the queued requests.
     }
 
     public void Identified(PublicKey key, IActorRef session)
@@ -63,12 +95,15 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
         KeyId[] ConnectedKeys() => [.. users.SocketsOf(login.User).Select(other => other.Key).OfType<KeyId>()];
     }
 
-    public bool Shares(ContentHash file, bool isVisited) => _files.MayHave(file, isVisited, _topics, look => _ = InTurnAsync("", look));
+    public bool Shares(ContentHash file, bool isVisited) =>
+        _files.MayHave(file, isVisited, _topics, look => _ = InTurnAsync("", look));
 
-    /// <summary>Asks the callback again. After news, the permissions are looked at also where its answer is the same.</summary>
+    /// <summary>Closes the socket if its login is revoked, and otherwise calls the access callback again for each open collection.</summary>
+    /// <param name="isNews">True if the user's rights have changed. The permissions are then checked even if the callback's result is the same.</param>
     public async Task CheckAsync(bool isNews)
     {
-        await GuardedAsync("", () => HasEndedAsync(new(node, served, users.Options, login.User))).ConfigureAwait(false);   // not behind a callback that hangs
+        // This check bypasses the queue, where it could wait behind a callback that hangs.
+        await GuardedAsync("", () => HasEndedAsync(new(node, served, users.Options, login.User))).ConfigureAwait(false);
         if (_key is null || _isOver) return;
         if (isNews) Volatile.Write(ref _hasNews, true);
         await InTurnAsync("", () => isNews ? Task.CompletedTask : OpenAllAsync(isNews: false)).ConfigureAwait(false);
@@ -79,7 +114,8 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
         while (await base.ReadFrameAsync(cancel).ConfigureAwait(false) is { } bytes)
         {
             if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
-            if (!LoginMessage.TryRead(bytes, out var message)) throw new FrameFaultException(RejectCode.Malformed, "no login message");
+            if (!LoginMessage.TryRead(bytes, out var message))
+                throw new FrameFaultException(RejectCode.Malformed, "no login message");
             if (message is LoginMessage.Open open) _ = InTurnAsync(open.Name, () => OpenAsync(open, unless: null));
             else if (message is LoginMessage.Ended) _ = InTurnAsync("", SignOutAsync);
             else throw new FrameFaultException(RejectCode.UnexpectedMessage, "only a server sends this login message");
@@ -90,29 +126,43 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
     protected override ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel) =>
         WriteAsync([LoginMessage.FrameMark, .. frame.Span], cancel);
 
+    // Repeats the request for each open collection. A periodic check stops early for a collection whose access is unchanged.
     private async Task OpenAllAsync(bool isNews)
     {
-        foreach (var (name, (asked, told)) in _opened) await GuardedAsync(name, () => OpenAsync(asked, isNews ? null : told.Access)).ConfigureAwait(false);
+        foreach (var (name, (request, response)) in _opened)
+        {
+            Access? unless = isNews ? null : response.Access;
+            await GuardedAsync(name, () => OpenAsync(request, unless)).ConfigureAwait(false);
+        }
     }
 
+    // Applies the callback's result for one collection, and responds to the device.
+    // If the second parameter is set and the callback returns that same access, nothing is changed or sent.
     private async Task OpenAsync(LoginMessage.Open open, Access? unless)
     {
         string name = open.Name;
-        if (!_opened.ContainsKey(name) && _opened.Count >= users.Options.NamesMax)
-            throw HhsException.Invalid($"{users.Options.NamesMax} collections are open, the most");
-        if (unless is null && !open.IsProvedFor(_key!.KeyId)) throw HhsException.Invalid("the writer's key is not proved");
+        bool isOverLimit = !_opened.ContainsKey(name) && _opened.Count >= users.Options.NamesMax;
+        if (isOverLimit) throw HhsException.Invalid($"{users.Options.NamesMax} collections are open, the most");
+        bool lacksProof = unless is null && !open.IsProvedFor(_key!.KeyId);
+        if (lacksProof) throw HhsException.Invalid("the writer's key is not proved");
+
         var access = served.Find(name) is null ? Access.None : await AskAsync(name).ConfigureAwait(false);
         if (access == unless) return;
-        if (access == Access.None) Allow(_opened.Remove(name));
+        if (access == Access.None) Allow(_opened.Remove(name));   // Stop syncing before the revocation is written.
+
         LoginMessage? answer = null;
-        await InUsersTurnAsync(async rights => answer = await rights.ApplyAsync(Device, name, open.Writer ?? _key!, access).ConfigureAwait(false))
-            .ConfigureAwait(false);
-        if (answer is null) return;
-        Allow(answer is LoginMessage.Opened told ? _opened.SetItem(name, (open, told)) : _opened.Remove(name));
+        await InUsersTurnAsync(async rights =>
+        {
+            answer = await rights.ApplyAsync(Device, name, open.Writer ?? _key!, access).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        if (answer is null) return;   // The socket has closed, or the login was revoked meanwhile.
+
+        if (answer is LoginMessage.Opened opened) Allow(_opened.SetItem(name, (open, opened)));
+        else Allow(_opened.Remove(name));
         await SayAsync(answer).ConfigureAwait(false);
     }
 
-    // The device is told no words of the app's exception.
+    // Calls the access callback. Its exception is wrapped, so that the text of the app's exception never reaches the device.
     private async Task<Access> AskAsync(string name)
     {
         try
@@ -131,11 +181,13 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
         End("signed out");
     }
 
+    // Runs work under the user's lock, unless the socket has closed or the login has been revoked.
     private Task InUsersTurnAsync(Func<UserRights, Task> work) => users.InTurnAsync(login.User, async rights =>
     {
         if (!await HasEndedAsync(rights).ConfigureAwait(false)) await work(rights).ConfigureAwait(false);
     });
 
+    // Closes the socket if its login has been revoked. Returns true if the socket is closed, for that or any other reason.
     private async Task<bool> HasEndedAsync(UserRights rights)
     {
         if (_isOver || _key is null || !rights.HasEnded(Device)) return _isOver;
@@ -146,21 +198,26 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
         return true;
     }
 
+    // Queues work for a collection, or for the whole socket if the name is empty.
     private async Task InTurnAsync(string name, Func<Task> work)
     {
-        if (Interlocked.Increment(ref _waiting) > 2 * users.Options.NamesMax + 16) End("too many requests");
+        bool isQueueFull = Interlocked.Increment(ref _waiting) > 2 * users.Options.NamesMax + 16;
+        if (isQueueFull) End("too many requests");
         if (_isOver) return;
         await _turn.WaitAsync().ConfigureAwait(false);
         _pace.Spend(RequestEvery, Stopwatch.GetElapsedTime(_started));
         if (_pace.IsOverdrawn(Stopwatch.GetElapsedTime(_started))) await Task.Delay(RequestEvery).ConfigureAwait(false);
-        await Task.Yield();   // the work reads the store
-        if (Interlocked.Exchange(ref _hasNews, false)) await OpenAllAsync(isNews: true).ConfigureAwait(false);   // before the device's own requests
+        await Task.Yield();   // The work reads the store, so it must not run on the caller's thread.
+
+        // A change of rights is applied before the device's own requests.
+        if (Interlocked.Exchange(ref _hasNews, false)) await OpenAllAsync(isNews: true).ConfigureAwait(false);
         await GuardedAsync(name, work).ConfigureAwait(false);
         Interlocked.Decrement(ref _waiting);
         _turn.Release();
     }
 
-    // A failure closes the collection, or without a name the socket. It changes no right, and the device asks again.
+    // Runs work and handles its failure, which closes the named collection, or the socket if the name is empty.
+    // A failure revokes no right, and the device retries its request.
     private async Task GuardedAsync(string name, Func<Task> work)
     {
         try
@@ -169,22 +226,26 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
         }
         catch (Exception failure)
         {
-            string? refusal = failure is HhsException { Why.Code: RejectCode.InvalidOperation } ? failure.Message : null;
+            // A refusal is meant for the device. Any other failure is logged with its exception, and its text stays on the server.
+            bool isRefusal = failure is HhsException { Why.Code: RejectCode.InvalidOperation };
+            string? refusal = isRefusal ? failure.Message : null;
             LogTrouble(log, refusal is null ? failure : null, Reject.Excerpt(name), refusal ?? failure.Message);
             if (name.Length > 0) Allow(_opened.Remove(name));
-            await SayAsync(new LoginMessage.Trouble(name, refusal ?? "the server cannot check your access now")).ConfigureAwait(false);
+            await SayAsync(new LoginMessage.Trouble(name, refusal ?? "the server cannot check your access now"))
+                .ConfigureAwait(false);
             if (name.Length == 0) End("refused");
         }
     }
 
-    private void Allow(ImmutableDictionary<string, (LoginMessage.Open Asked, LoginMessage.Opened Told)> opened)
+    // Replaces the open collections, and sends the session its new allow list.
+    private void Allow(ImmutableDictionary<string, (LoginMessage.Open Request, LoginMessage.Opened Response)> opened)
     {
         _opened = opened;
-        _topics = [.. opened.Values.SelectMany(one => one.Told.Objects).Select(id => id.ToString())];
+        _topics = [.. opened.Values.SelectMany(one => one.Response.Objects).Select(id => id.ToString())];
         if (!_isOver) _session.Tell(new AllowList(_topics), ActorRefs.NoSender);
     }
 
-    // A peer can go on sending for a moment after the socket is closed.
+    // Empties the allow list before closing, because frames from the device can still arrive for a moment afterwards.
     private void End(string why)
     {
         _isOver = true;
@@ -192,7 +253,7 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
         Close(why);
     }
 
-    // A device that does not read must not hold up a revocation.
+    // Sends a login message with a timeout, because a device that does not read must not delay a revocation.
     private async Task SayAsync(LoginMessage message)
     {
         using var patience = new CancellationTokenSource(node.Limits.RequestTimeout);

@@ -1,11 +1,14 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Collections;
 
@@ -14,9 +17,11 @@ namespace Hhs.Actors.Collections;
 /// An item from another version of the app may have missing or unknown properties, and neither is an error. Enums are stored by name.
 /// A value that does not read back as it was written is refused, and the error names the property.
 /// </remarks>
-internal sealed partial class ItemSerializer<T> where T : notnull
+internal sealed class ItemSerializer<T> where T : notnull
 {
     private readonly JsonTypeInfo<T> _type;
+    private readonly VersionProperty? _version;
+    private readonly ConcurrentDictionary<string, QueryProperty?> _queried = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyList<string>> _formerNames = new(StringComparer.Ordinal);
     // The properties that are not stored: computed properties and the version.
     private readonly HashSet<string> _derived = new(StringComparer.Ordinal);
@@ -42,6 +47,20 @@ internal sealed partial class ItemSerializer<T> where T : notnull
         }
     }
 
+    // The type and its properties
+
+    /// <summary>The type's <see cref="CounterAttribute"/> properties, which are validated on first use.</summary>
+    /// <exception cref="HhsException">A marked property cannot be a counter. The message names the property.</exception>
+    public ItemCounters<T> Counters => field ??= new(this, _type, _derived);
+
+    /// <summary>Validates the counters and returns this serializer, so that a map with an invalid counter is refused when it is opened.</summary>
+    /// <exception cref="HhsException">A marked property cannot be a counter.</exception>
+    public ItemSerializer<T> WithUsableCounters()
+    {
+        _ = Counters;
+        return this;
+    }
+
     /// <summary>Finds the decimals and timestamps in a value, which can be equal although their JSON differs.</summary>
     public ValuePatterns Patterns => field ??= new(_type.Options);
 
@@ -64,6 +83,32 @@ internal sealed partial class ItemSerializer<T> where T : notnull
 
     /// <summary>True if property names are case-sensitive, as in a dictionary, or in a type with two properties that differ only in case.</summary>
     public bool TellsCaseApart => IsWhole || !_type.Options.PropertyNameCaseInsensitive;
+
+    /// <summary>The properties that are stored, which excludes computed properties and the version.</summary>
+    public IEnumerable<JsonPropertyInfo> StoredProperties =>
+        _type.Properties.Where(property => property is { Get: not null, IsExtensionData: false } && !_derived.Contains(property.Name));
+
+    /// <summary>Returns the former names of a property, the latest first.</summary>
+    public IReadOnlyList<string> FormerNamesOf(string property) => _formerNames.GetValueOrDefault(property, []);
+
+    /// <summary>Returns the property values that the type gives to an empty stored item. The map is empty if the type cannot read such an item.</summary>
+    public Literal.Map Defaults()
+    {
+        try
+        {
+            return ToLiteral(Read(Literal.Map.Empty)) as Literal.Map ?? Literal.Map.Empty;
+        }
+        // A computed property can throw any exception.
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return Literal.Map.Empty;
+        }
+    }
+
+    /// <summary>Returns the names under which a property may be stored, the current name first.</summary>
+    public IEnumerable<string> NamesOf(string property) => [property, .. _formerNames.GetValueOrDefault(property, [])];
+
+    // Writing and reading
 
     /// <summary>Serializes a value as one literal, and checks its size and that it reads back unchanged.</summary>
     public Literal Write(T value)
@@ -90,7 +135,11 @@ internal sealed partial class ItemSerializer<T> where T : notnull
 
     /// <summary>Serializes a value as an item of a map. An object is split into its properties, and any other value is stored whole.</summary>
     /// <exception cref="HhsException">The value cannot be stored without loss. The message names the property or the key.</exception>
-    public StoredItem Write(string key, T value) => WithCheckedCounters(WriteAnyNumbers(key, value));
+    public StoredItem Write(string key, T value)
+    {
+        var item = WriteAnyNumbers(key, value);
+        return Counters.RequireWithinLimits(item);
+    }
 
     /// <summary>Serializes a map item without checking the limits of its counters, because a peer may have written a number beyond them.</summary>
     public StoredItem WriteAnyNumbers(string key, T value)
@@ -136,6 +185,44 @@ internal sealed partial class ItemSerializer<T> where T : notnull
 
     public T? ReadOrDefault(Literal literal) => TryRead(literal, out var value, out _) ? value : default;
 
+    // Item versions
+
+    /// <summary>The JSON name of the <see cref="VersionAttribute"/> property, or null if the type has none.</summary>
+    public string? VersionName => _version?.Name;
+
+    /// <summary>Returns the version in an item's version property, or null if there is none.</summary>
+    public string? VersionOf(T value) => _version?.In(value ?? throw new ArgumentNullException(nameof(value)));
+
+    /// <summary>Wraps a query so that its items come with their versions, if the type has a version property.</summary>
+    public IObjectQuery Versioned(IObjectQuery query) => _version is null ? query : new FormMessages.WithVersions(query);
+
+    /// <summary>Wraps a delta so that its items come with their versions, if the type has a version property.</summary>
+    public IObjectDelta Versioned(IObjectDelta delta) => _version is null ? delta : new FormMessages.ChangesWithVersions(delta);
+
+    /// <summary>Returns a log item with its version property filled. The version is the hash of the entry that appended the item.</summary>
+    public Literal Versioned(LogRecord record) => _version is not null && record.Value is Literal.Map item && !item.Equals(ItemJson.Null)
+        ? item.With(_version.Name, ItemVersions.TextOf(record.Entry))
+        : record.Value;
+
+    /// <summary>Returns this serializer if the type suits a list in a space. Such a list cannot provide versions for its items.</summary>
+    /// <exception cref="HhsException">The type has a version property.</exception>
+    public ItemSerializer<T> ForListOfSpace() => _version is null ? this : throw _version.Refused("a list of a space cannot fill: take a map");
+
+    // Queries
+
+    /// <summary>Returns the property at the end of a member path that starts at the item, or null if no index can sort by that property.</summary>
+    public QueryProperty? Queried(IReadOnlyList<MemberInfo> members)
+    {
+        string way = "";
+        foreach (var member in members) way += $"{member.DeclaringType}:{member.Name} ";
+        if (_queried.TryGetValue(way, out var known)) return known;
+        return _queried[way] = QueryProperty.Of(
+            _type,
+            members,
+            name => _formerNames.GetValueOrDefault(name, []),
+            sample => TryRead(new StoredItem("sample", true, sample), out var item, out _) ? item : null);
+    }
+
     /// <summary>Returns the names under which a property may be stored, the current name first, and a function that serializes its values.</summary>
     /// <exception cref="ArgumentException">The expression does not select a stored property of the type.</exception>
     public (IReadOnlyList<string> Names, Func<TValue, Literal> Write) Property<TValue>(Expression<Func<T, TValue>> property)
@@ -157,7 +244,12 @@ internal sealed partial class ItemSerializer<T> where T : notnull
     /// </summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
 
+    // Helpers
+
     private JsonTypeInfo<T> TypeForReading => field ??= InitializerDefaults.ForReading(_type);
+
+    private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) =>
+        _version is null || JsonMembers.IsNull(item) ? item : _version.Into(item, version);
 
     private static void Check(string key, string name, Literal value, Literal.Map again)
     {

@@ -50,7 +50,7 @@ internal sealed class ItemTurns
         }
     }
 
-    // Queues a call, and returns the tasks of the previous call. Those tasks include all earlier calls, because a cancelled call can end first.
+    // Queues a call, and returns the tasks of the previous call. The tasks include all earlier calls, because a cancelled call can end first.
     private Turn Take(string key, Turn own)
     {
         lock (_last)

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Collections;
 /// Queries read the durable version, so the cache normally only moves forward. Writes read single fields at the latest heads instead,
 /// because alternating writes and queries would otherwise move the cache back and forth.
 /// </remarks>
-internal sealed partial class MapItems
+internal sealed class MapItems
 {
     private static readonly ConditionalWeakTable<ReplicatedRecord, MapItems> Kept = [];
 
@@ -27,7 +27,14 @@ internal sealed partial class MapItems
     private DagVersion _at = DagVersion.Empty;
     private RecordView _view;
 
-    private MapItems(ReplicatedRecord record) => (_record, _view) = (record, record.View(DagVersion.Empty));
+    private MapItems(ReplicatedRecord record)
+    {
+        (_record, _view) = (record, record.View(DagVersion.Empty));
+        Indexes = new(this, _items);
+    }
+
+    /// <summary>The indexes that answer queries over the cached items.</summary>
+    public MapIndexes Indexes { get; }
 
     /// <summary>Moves the record's cache to a version and returns it. The result is valid until the next call with another version.</summary>
     public static MapItems At(ReplicatedRecord record, DagVersion at)
@@ -82,29 +89,11 @@ internal sealed partial class MapItems
     public static IReadOnlyList<string> KeysOf(IReadOnlyList<string> fields) =>
         [.. fields.Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()];
 
-    private void MoveTo(DagVersion at)
-    {
-        if (at.Tips.SequenceEqual(_at.Tips)) return;
-        BeginMove();
-        bool isFirst = _items.Count == 0;   // In the first move each field occurs only once.
-        foreach (string field in _at.Tips.Length == 0 ? _record.FieldsEver : _record.FieldsBetween(_at, at))
-        {
-            var (key, property) = StoredItem.Of(field);
-            if (key is null || _record.IsAmount(field)) continue;
-            Outdate(key);
-            if (property.Length == 0) continue;
-            if (!_changed.TryGetValue(key, out var properties)) _changed.Add(key, properties = new List<string>());
-            if (!isFirst && properties.Contains(property)) continue;
-            // A list needs a quarter of the memory of a set, so only a long list becomes a set.
-            if (properties is List<string> { Count: ListedMax }) _changed[key] = properties = properties.ToHashSet(StringComparer.Ordinal);
-            if (!_names.TryGetValue(property, out string? name)) _names.Add(name = property);
-            properties.Add(name);
-        }
-        (_at, _view) = (at, _record.View(at));
-    }
+    /// <summary>Returns the JSON text for a key that the cache knows. The text is empty if the item does not exist.</summary>
+    public byte[] TextOf(string key) => _items[key] ??= Read(key);
 
-    // Reads the items in order of arrival, so that each payload is scanned only once.
-    private void ReadAll()
+    /// <summary>Reads all unread items into the cache. It goes in order of arrival, so that each payload is scanned only once.</summary>
+    public void ReadAll()
     {
         int of = -1;
         var payload = default(PayloadFields);
@@ -118,6 +107,28 @@ internal sealed partial class MapItems
         of = -1;
         foreach (var (key, text) in _items)
             if (text is null) CollectionsMarshal.GetValueRefOrNullRef(_items, key) = ReadUnchanged(key, ref of, ref payload) ?? Read(key);
+    }
+
+    private void MoveTo(DagVersion at)
+    {
+        if (at.Tips.SequenceEqual(_at.Tips)) return;
+        Indexes.BeginMove(_at);
+        bool isFirst = _items.Count == 0;   // In the first move each field occurs only once.
+        foreach (string field in _at.Tips.Length == 0 ? _record.FieldsEver : _record.FieldsBetween(_at, at))
+        {
+            var (key, property) = StoredItem.Of(field);
+            if (key is null || _record.IsAmount(field)) continue;
+            Indexes.Outdate(key);
+            _items[key] = null;   // The item is read again when it is next requested.
+            if (property.Length == 0) continue;
+            if (!_changed.TryGetValue(key, out var properties)) _changed.Add(key, properties = new List<string>());
+            if (!isFirst && properties.Contains(property)) continue;
+            // A list needs a quarter of the memory of a set, so only a long list becomes a set.
+            if (properties is List<string> { Count: ListedMax }) _changed[key] = properties = properties.ToHashSet(StringComparer.Ordinal);
+            if (!_names.TryGetValue(property, out string? name)) _names.Add(name = property);
+            properties.Add(name);
+        }
+        (_at, _view) = (at, _record.View(at));
     }
 
     // Returns the text of an unchanged item directly from the payload that added it. Returns null for any other item.

@@ -16,7 +16,7 @@ internal static class QueryMessages
 
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            var search = MapItems.At(target, at).Search(Query);
+            var search = MapItems.At(target, at).Indexes.Search(Query);
             return new FoundItems(search.Found.ConvertAll(ItemOf), search.Undecided.ConvertAll(ItemOf));
 
             StoredItem ItemOf(IndexRow row) => WithVersions ? ItemVersions.Fill(target, at, new(row.Key, row.Text)) : new(row.Key, row.Text);
@@ -26,7 +26,7 @@ internal static class QueryMessages
     /// <summary>Returns the number of items that match a query, as an <see cref="int"/>.</summary>
     public sealed record Count(ItemQuery Query) : ObjectQuery<ReplicatedRecord>
     {
-        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).Search(Query).Found.Count;
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).Indexes.Search(Query).Found.Count;
     }
 
     /// <summary>Signals that the result of a query may have changed. It always signals for a change from the empty version.</summary>
@@ -36,9 +36,9 @@ internal static class QueryMessages
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (target is not ReplicatedRecord record) return null;
-            if (before.Tips.Length == 0 || MapItems.Latest(record).IndexCount == 0) return true;
+            if (before.Tips.Length == 0 || MapItems.Latest(record).Indexes.Count == 0) return true;
             if (before.Tips.SequenceEqual(after.Tips)) return null;
-            return MapItems.At(record, after).MayConcern(Query.Where, before) ? true : null;
+            return MapItems.At(record, after).Indexes.MayConcern(Query.Where, before) ? true : null;
         }
     }
 }

@@ -8,12 +8,37 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A map over a record, see <see cref="StoredItem"/> for how.</summary>
-internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
+/// <summary>Implements <see cref="IReplicatedMap{T}"/>: it turns an app's typed calls into commands and queries for a record.</summary>
+/// <remarks>
+/// <para>
+/// The inputs are keys and items of the app's type. <see cref="ItemSerializer{T}"/> converts each item to a
+/// <see cref="StoredItem"/>. The outputs are the commands and queries of <see cref="MapMessages"/>, which
+/// <see cref="NamedObject"/> sends to the record that has the map's name. This class stores no items.
+/// On the record's side, <see cref="MapItems"/> caches the items, and <see cref="ItemFields"/> maps them to fields.
+/// </para>
+/// <para>
+/// A put first asks the record whether the item differs, and then writes the changed properties.
+/// An update reads the item, calls the app's function, and writes the difference only if the changed properties still
+/// have the values that it has read. Otherwise it starts again. Writing only differences lets concurrent edits merge.
+/// </para>
+/// <para>
+/// All members are thread-safe. The map has no thread of its own, and the app's functions run outside the record.
+/// <see cref="ItemTurns"/> runs the changes of one key in call order, even if the caller does not await them.
+/// A put of many items is not part of that order.
+/// </para>
+/// <para>
+/// Reads show only stored data, while a command also sees the writes that are still on their way to the disk.
+/// So the record makes the final decision on whether a single put, update or removal changes anything.
+/// An item that is too large for one operation is written in several, and other devices may see the parts arrive singly.
+/// A read of many items skips or reports an item that cannot be deserialized, and does not fail.
+/// </para>
+/// </remarks>
+internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
 {
     private readonly ItemTurns _turns = new();
 
-    // A caller may begin any number of updates at once. They wait here, and not in the object, where they would hold up all others.
+    // A caller may start any number of updates at once.
+    // They wait at this semaphore, because in the record's queue they would delay all other callers.
     private readonly SemaphoreSlim _updating = new(UpdatesAtOnce, UpdatesAtOnce);
 
     public ReplicatedMap(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
@@ -21,11 +46,13 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
     {
     }
 
-    /// <summary>How its items are written and read.</summary>
+    /// <summary>The serializer of the items.</summary>
     internal ItemSerializer<T> Format { get; } = format.WithUsableCounters();
 
-    /// <summary>The object under the map.</summary>
+    /// <summary>The object that stores the map.</summary>
     internal NamedObject Stored => record;
+
+    // Writing
 
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
     {
@@ -40,22 +67,10 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
         await _turns.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
     }
 
-    private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
-    {
-        var stored = await record.InOrderAsync(async () =>
-        {
-            one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
-            var changed = await NewAsync(one, cancel).ConfigureAwait(false);
-            // Where the disk has it already, what is on its way there can still be something else.
-            return changed.Count == 0 ? record.TryApplyAsync(new MapMessages.Put(one) { OnlyIfDifferent = true }, MapMessages.NothingToDo, cancel)
-                : Task.WhenAll(ItemBatches.Of(changed).Select(part => record.ApplyAsync(new MapMessages.Put(part), cancel)));
-        }, cancel).ConfigureAwait(false);
-        await stored.ConfigureAwait(false);
-    }
-
     public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) =>
         PutAsync(items.Select(item => format.Write(item.Key, item.Value)), cancel);
 
+    /// <summary>Writes serialized items in batches, and returns how many of them were new or different.</summary>
     internal async Task<int> PutAsync(IEnumerable<StoredItem> items, CancellationToken cancel)
     {
         int count = 0;
@@ -63,10 +78,14 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var some in items.Chunk(ItemsAtOnce))
         {
-            // Of a key that comes again the last item counts, and is compared with the one before.
+            // If a key is repeated, its last item wins. That item must be compared with the earlier one,
+            // so a key from an earlier chunk has to wait until that chunk is stored.
             var last = some.Reverse().DistinctBy(item => item.Key).Reverse().ToList();
-            if (last.Count(item => !seen.Add(item.Key)) > 0) await Task.WhenAll(underWay).ConfigureAwait(false);
-            var changed = await NewAsync(await UnderStoredNamesAsync(last, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+            int repeatedKeys = last.Count(item => !seen.Add(item.Key));
+            if (repeatedKeys > 0) await Task.WhenAll(underWay).ConfigureAwait(false);
+
+            var renamed = await UnderStoredNamesAsync(last, cancel).ConfigureAwait(false);
+            var changed = await NewAsync(renamed, cancel).ConfigureAwait(false);
             count += changed.Count;
             foreach (var batch in ItemBatches.Of(changed))
             {
@@ -83,6 +102,171 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(change);
         return await _turns.ChangeAsync(key, () => UpdateInTurnAsync(key, change, cancel), cancel).ConfigureAwait(false);
+    }
+
+    public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
+    {
+        string version = format.VersionOf(item) ?? "";
+        bool hasVersion = version.Length > 0;
+        var form = hasVersion ? format.WriteAnyNumbers(key, item) : format.Write(key, item);
+        var pattern = hasVersion ? format.Patterns.Of(item, form.Properties) as Literal.Map : null;
+        var saved = await _turns.ChangeAsync(key, SaveInTurnAsync, cancel).ConfigureAwait(false);
+        return saved is null ? item : format.Read(saved);   // The result is null if the item was removed right afterwards.
+
+        async Task<StoredItem?> SaveInTurnAsync()
+        {
+            if (!hasVersion)
+            {
+                await PutOneAsync([form], cancel).ConfigureAwait(false);
+                return await FindAsync(key, cancel).ConfigureAwait(false);
+            }
+            var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
+            // An earlier release may have stored a counter under its current name since the form was opened.
+            var now = format.Counters.HasRenamed ? await FindAsync(key, cancel).ConfigureAwait(false) : null;
+            return await ItemForms.SaveAsync(handle, key, version, opened => EditsOf(opened, now, form, pattern), cancel)
+                .ConfigureAwait(false);
+        }
+    }
+
+    public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default) =>
+        await _turns.ChangeAsync(Given.NotNull(key), () => RemoveInTurnAsync(key, cancel), cancel).ConfigureAwait(false);
+
+    // Reading
+
+    public async Task<T?> GetAsync(string key, CancellationToken cancel = default) =>
+        await FindAsync(key, cancel).ConfigureAwait(false) is { } found ? format.Read(found) : default;
+
+    public Task<int> CountAsync(CancellationToken cancel = default) => record.AskAsync<int>(new MapMessages.Count(), cancel);
+
+    public async Task<IReadOnlyDictionary<string, T>> ToDictionaryAsync(CancellationToken cancel = default) =>
+        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Items;
+
+    public async Task<IReadOnlyDictionary<string, T>> WhereAsync<TValue>(
+        Expression<Func<T, TValue>> property, TValue value, CancellationToken cancel = default)
+    {
+        var (names, write) = format.Property(property);
+        var wanted = write(value);
+
+        // 1.5 and 1.50 are the same decimal, and a timestamp has a different text in each time zone.
+        // So such values cannot be found by their text. The pattern marks those that are nested in the value.
+        var type = Nullable.GetUnderlyingType(typeof(TValue)) ?? typeof(TValue);
+        bool hasOneText = type != typeof(decimal) && type != typeof(DateTimeOffset);
+        var pattern = format.PatternOf(names[0], value, wanted);
+        bool canFindByText = hasOneText && pattern is null;
+        IObjectQuery query = canFindByText ? new MapMessages.Find(names, wanted) : new MapMessages.Get();
+        var (found, _) = await ReadAsync(query, cancel).ConfigureAwait(false);
+
+        // Check the deserialized items, because an item from an earlier version of the app may lack the property,
+        // and then has the type's default.
+        var valueOf = property.Compile(preferInterpretation: true);
+        return found.Where(item => IsWanted(valueOf(item.Value))).ToDictionary(StringComparer.Ordinal);
+
+        bool IsWanted(TValue actual) => hasOneText
+            ? EqualValues.Are(wanted, pattern, write(actual))
+            : EqualityComparer<TValue>.Default.Equals(actual, value);
+    }
+
+    /// <summary>Prepares a query that the record answers from an index.</summary>
+    internal QueryRun<T> Start(QueryTerms<T> terms) => new QueryRun<T>.Indexed(record, format, terms);
+
+    public async Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default) =>
+        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Unreadable;
+
+    public async Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default)
+    {
+        var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
+        var asked = handle.AskOfHistoryAsync<IReadOnlyDictionary<string, Authorship>>(
+            now => new HistoryMessages.MapAuthors(now), null, cancel);
+        return await asked.ConfigureAwait(false);
+    }
+
+    public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) =>
+        new(await record.OpenAsync(cancel).ConfigureAwait(false));
+
+    // Change streams
+
+    public IAsyncEnumerable<ItemChange<T>> ChangesAsync(CancellationToken cancel = default) => ChangesAsync(false, cancel);
+
+    public async IAsyncEnumerable<ItemChange<T>> ChangesAsync(
+        bool withAll, [EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        var delta = format.Versioned(new MapMessages.Changes());
+        var changes = record.ChangesAsync<IReadOnlyList<StoredItem>>(delta, withAll, cancel);
+        await foreach (var items in changes.ConfigureAwait(false))
+        {
+            foreach (var item in items) yield return Change(item);
+        }
+    }
+
+    public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default)
+    {
+        var delta = format.Versioned(new MapMessages.Changes());
+        return record.BatchesAsync(delta, version, (IReadOnlyList<StoredItem> items) => items.Select(Change), cancel);
+    }
+
+    /// <summary>Converts a changed item to the change that the app receives.</summary>
+    internal ItemChange<T> Change(StoredItem item)
+    {
+        if (item.Itself is null) return new(item.Key, default, IsRemoved: true);
+        if (format.TryRead(item, out var value, out string why)) return new(item.Key, value, IsRemoved: false);
+        return new(item.Key, default, IsRemoved: false) { Problem = why };
+    }
+
+    // Conflicts
+
+    public async Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default)
+    {
+        var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
+        var conflicts = await handle.ConflictsAsync(cancel: cancel).ConfigureAwait(false);
+        var ofItems = conflicts
+            .Where(c => c.Path.Count == 0)
+            .Select(c => (Conflict: c, Of: StoredItem.Of(c.Subject)))
+            .Where(c => c.Of.Key is not null);
+        return [.. ofItems.Select(c => new ItemConflict(c.Of.Key!, c.Of.Property, c.Conflict))];
+    }
+
+    public async Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default)
+    {
+        var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
+        await handle.ResolveAsync(Given.NotNull(conflict).Under, choice, cancel).ConfigureAwait(false);
+    }
+
+    // Invitations
+
+    public Task<string> InviteAsync(CancellationToken cancel = default) => record.InviteAsync(cancel);
+
+    public Task JoinAsync(string invitation, CancellationToken cancel = default) =>
+        record.JoinAsync(invitation, new MapMessages.Count(), null, cancel);
+
+    public Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
+        record.JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
+
+    public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
+        record.JoinAsync(invitation, new MapMessages.Count(), Given.NotNull(part), cancel);
+
+    // Helpers for writing
+
+    private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
+    {
+        var stored = await record.InOrderAsync<Task>(async () =>
+        {
+            one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
+            var changed = await NewAsync(one, cancel).ConfigureAwait(false);
+            if (changed.Count > 0)
+                return Task.WhenAll(ItemBatches.Of(changed).Select(part => record.ApplyAsync(new MapMessages.Put(part), cancel)));
+
+            // The stored item is the same, but a write that has not reached the disk yet may have changed it.
+            var put = new MapMessages.Put(one) { OnlyIfDifferent = true };
+            return record.TryApplyAsync(put, MapMessages.NothingToDo, cancel);
+        }, cancel).ConfigureAwait(false);
+        await stored.ConfigureAwait(false);
+    }
+
+    // Writes a batch, and halves it if it needs more fields than one operation can have.
+    private async Task WriteAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
+    {
+        if (await record.TryApplyAsync(new MapMessages.Put(items), MapMessages.TooMuch, cancel).ConfigureAwait(false)) return;
+        foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(half, cancel).ConfigureAwait(false);
     }
 
     private async Task<T?> UpdateInTurnAsync(string key, Func<T, T> change, CancellationToken cancel)
@@ -104,107 +288,93 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
         {
             if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
             var item = format.Read(seen);
-            var before = format.WriteAnyNumbers(key, item);   // first, since a change may be made in place
+            var before = format.WriteAnyNumbers(key, item);   // Serialize first, because the app may modify the item in place.
             var changed = change(item);
             var written = Differences(before, format.WriteAnyNumbers(key, changed));
-            if (written is not null) written = format.WithAdditions(seen, before, format.WithCheckedCounters(written));
-            if (format.TellsCaseApart) written = written?.InOwnSpelling(seen);
-            if (written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false))
-                return format.VersionName is null ? changed : await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;
-            await Task.Delay(Pause, cancel).ConfigureAwait(false);   // who was faster is still on the way to the disk, and not shown
+            if (written is not null)
+            {
+                written = format.Counters.WithAdditions(seen, before, format.Counters.RequireWithinLimits(written));
+                if (format.TellsCaseApart) written = written.InOwnSpelling(seen);
+            }
+
+            bool isDone = written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false);
+            if (isDone)
+            {
+                if (format.VersionName is null) return changed;
+                return await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;   // Read again for the new version.
+            }
+
+            // The competing write may not be on the disk yet, and until then a read returns the old item.
+            await Task.Delay(Pause, cancel).ConfigureAwait(false);
         }
     }
 
-    public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default) =>
-        await _turns.ChangeAsync(Given.NotNull(key), () => RemoveInTurnAsync(key, cancel), cancel).ConfigureAwait(false);
+    // Returns false if the item has changed since it was read. If the change needs several operations, only the first checks that.
+    // The other operations ignore cancellation, because otherwise only half of the item would change.
+    private async Task<bool> TryChangeAsync(StoredItem seen, StoredItem written, CancellationToken cancel)
+    {
+        var parts = ItemBatches.Of([written]).ToList();
+        var first = new MapMessages.Change(seen, parts[0][0]);
+        if (!await record.TryApplyAsync(first, MapMessages.ChangedMeanwhile, cancel).ConfigureAwait(false)) return false;
+        foreach (var part in parts.Skip(1))
+            await record.ApplyAsync(new MapMessages.Put(part), CancellationToken.None).ConfigureAwait(false);
+        return true;
+    }
+
+    // Returns the properties that must be written to turn one item into another, or null if the items are equal.
+    private static StoredItem? Differences(StoredItem before, StoredItem after)
+    {
+        var changed = new List<KeyValuePair<string, Literal>>();
+        foreach (var property in after.Properties.Entries)
+        {
+            if (!before.Has(property.Key, property.Value)) changed.Add(property);
+        }
+        foreach (var (name, _) in before.Properties.Entries)
+        {
+            if (!after.Properties.Has(name)) changed.Add(new(name, ItemJson.Absent));
+        }
+        bool areEqual = changed.Count == 0 && after.Itself!.Equals(before.Itself);
+        return areEqual ? null : after.With(Literal.Map.FromPairs([.. changed]));
+    }
+
+    // Returns the edits of a form. The opened item makes a round trip through the type first, as it did on its way into the form.
+    private StoredItem EditsOf(StoredItem opened, StoredItem? now, StoredItem form, Literal.Map? pattern)
+    {
+        var original = format.WriteAnyNumbers(form.Key, format.Read(opened));
+        var edits = format.Counters.RequireWithinLimits(ItemForms.Edits(original, form, pattern));
+        edits = format.Counters.UnderStoredNames(now ?? opened, edits);
+        return format.TellsCaseApart ? edits.InOwnSpelling(opened) : edits;
+    }
 
     private async Task<bool> RemoveInTurnAsync(string key, CancellationToken cancel)
     {
         if (await FindAsync(key, cancel).ConfigureAwait(false) is null) return false;
-        return await record.TryApplyAsync(new MapMessages.RemoveIfThere(key), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
+        var remove = new MapMessages.RemoveIfThere(key);
+        return await record.TryApplyAsync(remove, MapMessages.NothingToDo, cancel).ConfigureAwait(false);
     }
 
-    public async Task<T?> GetAsync(string key, CancellationToken cancel = default) =>
-        await FindAsync(key, cancel).ConfigureAwait(false) is { } found ? format.Read(found) : default;
-
-    public Task<int> CountAsync(CancellationToken cancel = default) => record.AskAsync<int>(new MapMessages.Count(), cancel);
-
-    public async Task<IReadOnlyDictionary<string, T>> ToDictionaryAsync(CancellationToken cancel = default) =>
-        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Items;
-
-    public async Task<IReadOnlyDictionary<string, T>> WhereAsync<TValue>(Expression<Func<T, TValue>> property, TValue value, CancellationToken cancel = default)
+    // Returns the items with each renamed counter under the name that it already has in the stored item.
+    private async ValueTask<IReadOnlyList<StoredItem>> UnderStoredNamesAsync(
+        IReadOnlyList<StoredItem> items, CancellationToken cancel)
     {
-        var (names, write) = format.Property(property);
-        var wanted = write(value);
-        // 1.5 and 1.50 are one decimal, and a moment has a text for each time zone: those are compared as values.
-        var type = Nullable.GetUnderlyingType(typeof(TValue)) ?? typeof(TValue);
-        bool hasOneText = type != typeof(decimal) && type != typeof(DateTimeOffset);
-        var pattern = format.PatternOf(names[0], value, wanted);   // of those that are nested in the value, too
-        IObjectQuery query = hasOneText && pattern is null ? new MapMessages.Find(names, wanted) : new MapMessages.Get();
-        var (found, _) = await ReadAsync(query, cancel).ConfigureAwait(false);
-        // An item of an earlier version of the app may lack the property, and then has what the type says.
-        var valueOf = property.Compile(preferInterpretation: true);
-        return found.Where(item => IsWanted(valueOf(item.Value))).ToDictionary(StringComparer.Ordinal);
-
-        bool IsWanted(TValue its) => hasOneText ? EqualValues.Are(wanted, pattern, write(its)) : EqualityComparer<TValue>.Default.Equals(its, value);
+        if (!format.Counters.HasRenamed) return items;
+        var query = new MapMessages.Get([.. items.Select(item => item.Key)]);
+        var found = await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false);
+        var stored = found.ToDictionary(item => item.Key, StringComparer.Ordinal);
+        return [.. items.Select(item => format.Counters.UnderStoredNames(stored.GetValueOrDefault(item.Key), item))];
     }
 
-    public async Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default) =>
-        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Unreadable;
+    // Returns the items that are new or differ from the stored items.
+    private Task<IReadOnlyList<StoredItem>> NewAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel) =>
+        record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New(items, format.IsWhole), cancel);
 
-    public IAsyncEnumerable<ItemChange<T>> ChangesAsync(CancellationToken cancel = default) => ChangesAsync(false, cancel);
+    // Helpers for reading
 
-    public async IAsyncEnumerable<ItemChange<T>> ChangesAsync(bool withAll, [EnumeratorCancellation] CancellationToken cancel = default)
+    private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel)
     {
-        var delta = format.Versioned(new MapMessages.Changes());
-        await foreach (var items in record.ChangesAsync<IReadOnlyList<StoredItem>>(delta, withAll, cancel).ConfigureAwait(false))
-            foreach (var item in items) yield return Change(item);
+        var query = format.Versioned(new MapMessages.Get([Given.NotNull(key)]));
+        return (await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false)).FirstOrDefault();
     }
-
-    public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
-        record.BatchesAsync(format.Versioned(new MapMessages.Changes()), version, (IReadOnlyList<StoredItem> items) => items.Select(Change), cancel);
-
-    public async Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default)
-    {
-        var conflicts = await (await record.OpenAsync(cancel).ConfigureAwait(false)).ConflictsAsync(cancel: cancel).ConfigureAwait(false);
-        var ofItems = conflicts
-            .Where(c => c.Path.Count == 0)
-            .Select(c => (Conflict: c, Of: StoredItem.Of(c.Subject)))
-            .Where(c => c.Of.Key is not null);
-        return [.. ofItems.Select(c => new ItemConflict(c.Of.Key!, c.Of.Property, c.Conflict))];
-    }
-
-    public async Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default) =>
-        await (await record.OpenAsync(cancel).ConfigureAwait(false)).ResolveAsync(Given.NotNull(conflict).Under, choice, cancel).ConfigureAwait(false);
-
-    public Task<string> InviteAsync(CancellationToken cancel = default) => record.InviteAsync(cancel);
-
-    public Task JoinAsync(string invitation, CancellationToken cancel = default) => record.JoinAsync(invitation, new MapMessages.Count(), null, cancel);
-
-    public Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
-        record.JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
-
-    public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
-        record.JoinAsync(invitation, new MapMessages.Count(), Given.NotNull(part), cancel);
-
-    public async Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default)
-    {
-        var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
-        var asked = handle.AskOfHistoryAsync<IReadOnlyDictionary<string, Authorship>>(now => new HistoryMessages.MapAuthors(now), null, cancel);
-        return await asked.ConfigureAwait(false);
-    }
-
-    public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) => new(await record.OpenAsync(cancel).ConfigureAwait(false));
-
-    internal ItemChange<T> Change(StoredItem item)
-    {
-        if (item.Itself is null) return new(item.Key, default, true);
-        return format.TryRead(item, out var value, out string why) ? new(item.Key, value, false) : new(item.Key, default, false) { Problem = why };
-    }
-
-    private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel) =>
-        (await record.AskAsync<IReadOnlyList<StoredItem>>(format.Versioned(new MapMessages.Get([Given.NotNull(key)])), cancel).ConfigureAwait(false))
-            .FirstOrDefault();
 
     private async Task<(IReadOnlyDictionary<string, T> Items, IReadOnlyDictionary<string, string> Unreadable)> ReadAsync(
         IObjectQuery query,
@@ -219,41 +389,6 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
             else unreadable.Add(item.Key, why);
         }
         return (items, unreadable);
-    }
-
-    private async ValueTask<IReadOnlyList<StoredItem>> UnderStoredNamesAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
-    {
-        if (!format.HasRenamedCounters) return items;
-        var found = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([.. items.Select(item => item.Key)]), cancel).ConfigureAwait(false);
-        var stored = found.ToDictionary(item => item.Key, StringComparer.Ordinal);
-        return [.. items.Select(item => format.UnderStoredNames(stored.GetValueOrDefault(item.Key), item))];
-    }
-
-    private Task<IReadOnlyList<StoredItem>> NewAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel) =>
-        record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New(items, format.IsWhole), cancel);
-
-    private async Task WriteAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
-    {
-        if (await record.TryApplyAsync(new MapMessages.Put(items), MapMessages.TooMuch, cancel).ConfigureAwait(false)) return;
-        foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(half, cancel).ConfigureAwait(false);
-    }
-
-    // A change of several operations is judged by the first. The others follow it whatever the token says, or half an item would change.
-    private async Task<bool> TryChangeAsync(StoredItem seen, StoredItem written, CancellationToken cancel)
-    {
-        var parts = ItemBatches.Of([written]).ToList();
-        if (!await record.TryApplyAsync(new MapMessages.Change(seen, parts[0][0]), MapMessages.ChangedMeanwhile, cancel).ConfigureAwait(false)) return false;
-        foreach (var part in parts.Skip(1)) await record.ApplyAsync(new MapMessages.Put(part), CancellationToken.None).ConfigureAwait(false);
-        return true;
-    }
-
-    // What has to be written to make one item of another; null where they are the same.
-    private static StoredItem? Differences(StoredItem before, StoredItem after)
-    {
-        var changed = new List<KeyValuePair<string, Literal>>();
-        foreach (var property in after.Properties.Entries) if (!before.Has(property.Key, property.Value)) changed.Add(property);
-        foreach (var (name, _) in before.Properties.Entries) if (!after.Properties.Has(name)) changed.Add(new(name, ItemJson.Absent));
-        return changed.Count == 0 && after.Itself!.Equals(before.Itself) ? null : after.With(Literal.Map.FromPairs([.. changed]));
     }
 
     private const int ItemsAtOnce = 1024;

@@ -56,7 +56,7 @@ public sealed class MapMember<T> where T : notnull
     /// <exception cref="HhsException">The items have a <see cref="CounterAttribute"/>.</exception>
     internal static ItemSerializer<T> Checked(ItemSerializer<T> format)
     {
-        format.RefuseCounters("a map of a space cannot have: take CountersMember");
+        format.Counters.RefuseAny("a map of a space cannot have: take CountersMember");
         return format;
     }
 }

@@ -130,7 +130,7 @@ public sealed class ItemIndexTests : TwoNodes
 
     private sealed record IndexCount : IObjectQuery
     {
-        public object Answer(ReplicatedObject target, DagVersion at) => MapItems.Latest((ReplicatedRecord)target).IndexCount;
+        public object Answer(ReplicatedObject target, DagVersion at) => MapItems.Latest((ReplicatedRecord)target).Indexes.Count;
     }
 
     private sealed record IsConcerned(ItemQuery Query) : IObjectDelta

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -5,26 +6,31 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Properties of a type that are marked with <see cref="CounterAttribute"/>.</summary>
-internal sealed partial class ItemSerializer<T>
+/// <summary>The <see cref="CounterAttribute"/> properties of an item type. It validates them, and turns their changes into additions.</summary>
+internal sealed class ItemCounters<T> where T : notnull
 {
-    /// <summary>The JSON names of the counter properties.</summary>
-    /// <exception cref="HhsException">A marked property cannot be a counter. The message names the property.</exception>
-    public IReadOnlySet<string> Counters => field ??= FindCounters();
+    private readonly ItemSerializer<T> _format;
+    private readonly JsonTypeInfo<T> _type;
+    private readonly HashSet<string> _names;   // The JSON names of the counters.
 
-    /// <summary>Validates the counters and returns this serializer, so that a map with an invalid counter is refused when it is opened.</summary>
-    /// <exception cref="HhsException">A marked property cannot be a counter.</exception>
-    public ItemSerializer<T> WithUsableCounters()
+    /// <param name="format">The serializer of the items.</param>
+    /// <param name="type">The JSON metadata of the item type.</param>
+    /// <param name="notStored">The JSON names of the properties that are not stored, which cannot be counters.</param>
+    /// <exception cref="HhsException">A marked property cannot be a counter. The message names the property.</exception>
+    public ItemCounters(ItemSerializer<T> format, JsonTypeInfo<T> type, HashSet<string> notStored)
     {
-        _ = Counters;
-        return this;
+        (_format, _type) = (format, type);
+        _names = FindCounters(notStored);
     }
+
+    /// <summary>Returns true if the property with a JSON name is a counter.</summary>
+    public bool Contains(string name) => _names.Contains(name);
 
     /// <summary>Throws if the type has counters. Collections that cannot sum additions call this.</summary>
     /// <param name="instead">The end of the error message "Product.Stock is a [Counter], which".</param>
-    public void RefuseCounters(string instead)
+    public void RefuseAny(string instead)
     {
-        if (Counters.FirstOrDefault() is { } name) throw NoCounter(typeof(T), name, instead);
+        if (_names.FirstOrDefault() is { } name) throw NoCounter(typeof(T), name, instead);
     }
 
     /// <summary>Returns an item's change with the changed counters turned into additions. A change from or to null still sets the value.</summary>
@@ -33,7 +39,7 @@ internal sealed partial class ItemSerializer<T>
     /// <param name="written">The properties that have changed.</param>
     public StoredItem WithAdditions(StoredItem seen, StoredItem before, StoredItem written)
     {
-        foreach (string name in Counters)
+        foreach (string name in _names)
         {
             if (!ItemNumber.TryRead(written.Properties[name], out decimal now) || !ItemNumber.TryRead(before.Properties[name], out decimal was)) continue;
             var had = seen.Properties;
@@ -47,14 +53,14 @@ internal sealed partial class ItemSerializer<T>
     }
 
     /// <summary>True if an item can have a counter that is stored under a former name.</summary>
-    public bool HasRenamedCounters => Counters.Any(name => _formerNames.GetValueOrDefault(name) is [_, ..]);
+    public bool HasRenamed => _names.Any(name => _format.FormerNamesOf(name) is [_, ..]);
 
     /// <summary>Returns an item's change in which each counter that is set has the name under which it is already stored.</summary>
     /// <param name="seen">The stored item, or null if there is none.</param>
     /// <param name="written">The properties to write.</param>
     public StoredItem UnderStoredNames(StoredItem? seen, StoredItem written)
     {
-        foreach (string name in Counters)
+        foreach (string name in _names)
         {
             if (seen is null || written.Properties[name] is not { } count || StoredNamesOf(name, seen.Properties) is not [var stored, ..]) continue;
             if (!stored.Equals(name, StringComparison.OrdinalIgnoreCase)) written = written.With(written.Properties.Without(name).With(stored, count));
@@ -64,9 +70,9 @@ internal sealed partial class ItemSerializer<T>
 
     /// <summary>Checks that an item's counters are within the limits, and returns the item.</summary>
     /// <exception cref="HhsException">A counter has too many digits, or its key and name are too long.</exception>
-    public StoredItem WithCheckedCounters(StoredItem item)
+    public StoredItem RequireWithinLimits(StoredItem item)
     {
-        foreach (string name in Counters)
+        foreach (string name in _names)
         {
             if (item.Properties[name] is not { } value) continue;
             string path = $"{typeof(T).Name}.{name} of '{item.Key}'";
@@ -79,21 +85,21 @@ internal sealed partial class ItemSerializer<T>
     // A renamed counter stays under its former name, or else the writes from before and after the renaming would not add up.
     // A former name is skipped if another property has it now.
     private string[] StoredNamesOf(string name, Literal.Map had) =>
-        [.. _formerNames.GetValueOrDefault(name, []).Except(Names).Prepend(name).SelectMany(each => SpellingsOf(each, had))];
+        [.. _format.FormerNamesOf(name).Except(_format.Names).Prepend(name).SelectMany(each => SpellingsOf(each, had))];
 
     private IEnumerable<string> SpellingsOf(string name, Literal.Map had) => had.Entries.ToArray()
         .Select(property => property.Key)
-        .Where(other => other == name || (other.Equals(name, StringComparison.OrdinalIgnoreCase) && !Names.Contains(other)));
+        .Where(other => other == name || (other.Equals(name, StringComparison.OrdinalIgnoreCase) && !_format.Names.Contains(other)));
 
-    private HashSet<string> FindCounters()
+    private HashSet<string> FindCounters(HashSet<string> notStored)
     {
         var names = _type.Properties.Where(ItemOptions.Has<CounterAttribute>).Select(property => property.Name).ToHashSet(StringComparer.Ordinal);
         foreach (string name in names)
         {
             // A sum of doubles depends on the order of the additions. A negative sum would make an item with an unsigned number unreadable.
-            if (TypeOf(name) is var type && type != typeof(int) && type != typeof(long) && type != typeof(decimal))
+            if (_format.TypeOf(name) is var type && type != typeof(int) && type != typeof(long) && type != typeof(decimal))
                 throw NoCounter(typeof(T), name, "must be an int, long or decimal without a converter");
-            if (_derived.Contains(name)) throw NoCounter(typeof(T), name, "must be a property that can be set");
+            if (notStored.Contains(name)) throw NoCounter(typeof(T), name, "must be a property that can be set");
             if (names.Count > ItemAddition.PerOperationMax) throw NoCounter(typeof(T), name, $"is one of too many: a type has {ItemAddition.PerOperationMax}");
         }
         var kinds = _type.PolymorphismOptions?.DerivedTypes.Select(derived => _type.Options.GetTypeInfo(derived.DerivedType)).ToList() ?? [];

@@ -1,0 +1,70 @@
+using Hhs.Model.Dag;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The indexes of one map. The first query that needs an index builds it.</summary>
+/// <remarks>An index is dropped when it is the least recently used of too many, when too many items have changed, or with its map's cache.</remarks>
+/// <param name="items">The cache that owns these indexes, and reports its changes to them.</param>
+/// <param name="texts">That cache's JSON texts by key. Null means not read yet, and an empty text means no item.</param>
+internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> texts)
+{
+    private readonly List<ItemIndex> _indexes = [];   // The most recently used index is last.
+    private DagVersion _movedFrom = DagVersion.Empty;
+
+    // The old texts of the items that the cache's last move has changed, by key. A text is null if it had not been read.
+    // The whole dictionary is null after a large move, or if there is no index.
+    private Dictionary<string, byte[]?>? _replaced;
+
+    /// <summary>The number of indexes.</summary>
+    public int Count => _indexes.Count;
+
+    /// <summary>Runs a query, after building or updating the index that it needs.</summary>
+    public IndexSearch Search(ItemQuery query)
+    {
+        var search = new IndexSearch(query);
+        var index = _indexes.FindLast(known => known.IsBy(search.Columns));
+        if (index is null)
+        {
+            items.ReadAll();
+            if (_indexes.Count == IndexesMax) _indexes.RemoveAt(0);
+            index = new(search.Columns, texts);
+        }
+        _indexes.Remove(index);   // Remove the index first, so that it is not used again if its update fails halfway.
+        index.Refresh(items.TextOf);
+        _indexes.Add(index);
+        search.Run(index);
+        return search;
+    }
+
+    /// <summary>Returns true if an item that has changed since a version may meet the conditions now, or may have met them before.</summary>
+    public bool MayConcern(ItemCondition[] conditions, DagVersion since)
+    {
+        if (_replaced is null || !since.Tips.SequenceEqual(_movedFrom.Tips)) return true;
+        var scratch = new SortKey();
+        foreach (var (key, before) in _replaced) if (before is null || MayMeet(before) || MayMeet(items.TextOf(key))) return true;
+        return false;
+
+        bool MayMeet(byte[] text) => text.Length > 0 && ItemCondition.AllHold(conditions, text, scratch) != false;
+    }
+
+    /// <summary>Starts to record the changed items, because the cache is about to move away from a version.</summary>
+    public void BeginMove(DagVersion from) => (_movedFrom, _replaced) = (from, _indexes.Count > 0 ? new(StringComparer.Ordinal) : null);
+
+    /// <summary>Marks an item as changed in all indexes. The cache must call this before it discards the item's old text.</summary>
+    public void Outdate(string key)
+    {
+        if (_indexes.Count == 0) return;
+        byte[]? before = texts.TryGetValue(key, out byte[]? text) ? text : [];
+        _replaced?.TryAdd(key, before);
+        for (int i = _indexes.Count - 1; i >= 0; i--)
+        {
+            _indexes[i].Outdate(key, before);
+            // After this many changes, a rebuild costs no more than an update, and the old index keeps the old texts in memory.
+            if (_indexes[i].OutdatedCount > FewItems + (texts.Count / 4)) _indexes.RemoveAt(i);
+        }
+        if (_replaced?.Count > FewItems || _indexes.Count == 0) _replaced = null;
+    }
+
+    private const int IndexesMax = 8;
+    private const int FewItems = 256;
+}
