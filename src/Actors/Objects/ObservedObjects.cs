@@ -65,7 +65,7 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
             if (copy.Log.Contains(entry.Entry)) continue;
             var tags = StoredReplica.DecodeTags(id, entry.Header, entry.Tags, keys);
             copy.Log.Append(entry.Header, tags);
-            isTold |= Replica.RulesIn(tags) is not null;
+            isTold |= RuleSetResolver.FindInTags(tags) is not null;
         }
         if (isTold) Load(id);   // A new entry names a rule set, so the object may have to be read by other rules.
         return true;

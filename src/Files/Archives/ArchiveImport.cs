@@ -78,7 +78,8 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
             if (line.Text(ArchiveExport.Object) is { } text && ContentHash.TryParse(text, out var id))
             {
                 _rules = line.Text(ArchiveExport.Rules) ?? RuleSet.D3c0937.Name;   // who knew no others has not said it. In types of ours it says nothing
-                if (!Replica.KnowsRules(_rules)) throw new InvalidDataException("an object follows rules that are not known here: install a newer release");
+                if (!RuleSetResolver.IsSupported(_rules))
+                    throw new InvalidDataException("an object follows rules that are not known here: install a newer release");
                 _objects.Add(new(id, line.Text(ArchiveExport.Name), 0, 0));
             }
             else if (line[ArchiveExport.End] is Literal.Number { Value: var count })

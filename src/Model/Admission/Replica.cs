@@ -3,17 +3,36 @@ using Hhs.Model.Types.Opaque;
 
 namespace Hhs.Model.Types;
 
-/// <summary>One object as one replica holds it: a log in which every entry has passed the rules of the object's type.</summary>
+/// <summary>The local copy of one object: a log of validated entries, and the object that interprets them.</summary>
 /// <remarks>
-/// Admission, in order: the payload within the bounds of any; predecessors present, else wait; the type accepts the payload at
-/// that version. That the payload and the header hash to their names is proved by <see cref="Entry"/>. Source: docs/protocol/entries.md#admission.
-/// An object of the original's types follows the <see cref="RuleSet"/> that its log tells, which a tag of the entry that told it says from
-/// then on. Source: docs/protocol/rule-sets.md#which-one-an-object-follows.
+/// <para>
+/// Job: every entry, whether written locally or received from a peer, enters the log through <see cref="Admit"/>.
+/// The payload must be within the general size and depth limits. All predecessors must be in the log, or the entry waits.
+/// Then the object's type must accept the payload at the version that the predecessors define.
+/// Hashes are not checked again, because an <see cref="Entry"/> cannot exist with wrong hashes.
+/// </para>
+/// <para>
+/// Inputs and outputs: <see cref="Admit"/> takes an entry and returns a <see cref="Judgement"/>. An admitted entry's header
+/// and tags are added to <see cref="Log"/>. The replica stores no payloads and does not queue waiting entries. The caller
+/// must make admitted payloads available through the <see cref="IPayloadSource"/>, and must offer waiting entries again.
+/// </para>
+/// <para>Threading: the class is not thread-safe. <see cref="DagLog"/> lists the few reads that other threads may make.</para>
+/// <para>
+/// Invariants: the first entry is the create entry, whose hash is the object's id. Every entry follows its predecessors.
+/// The log only grows. Entries that are loaded from the local store are trusted and are not validated again.
+/// </para>
+/// <para>
+/// Neighbours: <see cref="ReplicatedObject"/> has the type's validation rules and views. For the types that are shared with
+/// the TypeScript version, <c>RuleSetResolver</c> finds out which version's rules apply. <c>LocalObject</c> writes to a replica.
+/// </para>
+/// Source: docs/protocol/entries.md#admission.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed partial class Replica
+[EditorBrowsable(Never)] public sealed class Replica
 {
     private readonly ObjectScope _scope;
     private readonly TypeRegistry _types;
+    private readonly RuleSetResolver _rules;
+    private readonly List<int> _respelled = [];
 
     private Replica(
         ContentHash id,
@@ -25,32 +44,59 @@ namespace Hhs.Model.Types;
         HeldPart? held = null)
     {
         (Log, _types) = (log, types);
-        _scope = new(id, log, payloads, types, foreign ?? NoForeignObjects.Instance) { Nonces = nonces is null ? null : new(nonces), Held = held };
+        _scope = new(id, log, payloads, types, foreign ?? NoForeignObjects.Instance)
+        {
+            Nonces = nonces is null ? null : new(nonces),
+            Held = held,
+        };
+        _rules = new(this, _scope, types);
     }
 
-    /// <summary>The admitted entries.</summary>
+    /// <summary>The log of validated entries.</summary>
     public DagLog Log { get; }
 
-    /// <summary>The object's id: its topic, and the hash of its create entry.</summary>
+    /// <summary>The object's id, which is the hash of its create entry. It also names the object's topic on a connection.</summary>
     public ContentHash Id => _scope.Id;
 
-    /// <summary>The object under its type's rules; null until the create entry has been admitted.</summary>
+    /// <summary>The object that interprets the log. Null until the create entry has been admitted.</summary>
     public ReplicatedObject? Object { get; private set; }
 
-    /// <summary>An object of which nothing is known but its id.</summary>
+    /// <summary>The ids of the root objects that this object or its nested objects depend on. The list can grow when nested objects are added.</summary>
+    public IEnumerable<ContentHash> References => Log.TagValues(ReplicatedObject.ObservesKey).Select(tag => tag.ValueAsHash!.Value);
+
+    /// <summary>The rule set that the object currently follows.</summary>
+    internal RuleSet Rules => _scope.Rules;
+
+    /// <summary>True if an entry or the caller has decided the rule set. False while the rule set is only assumed.</summary>
+    internal bool AreRulesFound => _scope.AreRulesFound;
+
+    /// <inheritdoc cref="RuleSetResolver.Chosen"/>
+    internal RuleSet? Chosen
+    {
+        get => _rules.Chosen;
+        set => _rules.Chosen = value;
+    }
+
+    /// <summary>The rule set's name for storing beside the object, followed by "?" if it is only assumed. Null for native types.</summary>
+    internal string? KnownRules => Object is not null && RuleSet.IsOfOriginal(Object.TypeId) ? _rules.StoredName : null;
+
+    /// <summary>The form of canonical JSON that payloads must be hashed in. Null for an unknown <c>hhs/*</c> type, which accepts both forms.</summary>
+    internal Spelling? Spelling => Object is OpaqueObject && RuleSet.IsOfOriginal(Object.TypeId) ? null : Rules.Spelling;
+
+    /// <summary>The ascending numbers of the entries whose payload hash matches only the RFC 8785 form of canonical JSON.</summary>
+    internal IReadOnlyList<int> Respelled => _respelled;
+
+    /// <summary>Creates an empty replica for an object of which only the id is known.</summary>
     public static Replica Empty(ContentHash id, IPayloadSource payloads, TypeRegistry types, IForeignObjects? foreign = null) =>
         new(id, new DagLog(), payloads, types, foreign, null);
 
-    /// <summary>Ids of the root objects that this one, or anything nested in it, observes; grows as nested objects are added.</summary>
-    public IEnumerable<ContentHash> References => Log.TagValues(ReplicatedObject.ObservesKey).Select(tag => tag.ValueAsHash!.Value);
-
-    /// <summary>Takes up an object again from the index that a journal kept; nothing is judged anew.</summary>
+    /// <summary>Loads a replica from stored headers and tags. The entries are not validated again.</summary>
     /// <param name="id">The object's id.</param>
-    /// <param name="index">Header and tags of each entry, in the order in which they were admitted.</param>
-    /// <param name="payloads">Where payloads are read from.</param>
-    /// <param name="types">The types known here.</param>
-    /// <param name="foreign">The other objects known here; null for none.</param>
-    /// <exception cref="ArgumentException">The index is not that of an object of a known type.</exception>
+    /// <param name="index">The header and tags of each entry, in the order in which the entries were admitted.</param>
+    /// <param name="payloads">The source of the entries' payloads.</param>
+    /// <param name="types">The registered data types.</param>
+    /// <param name="foreign">The other locally available objects, or null for none.</param>
+    /// <exception cref="ArgumentException">The index is inconsistent, or the object's type is not registered.</exception>
     public static Replica Reopen(
         ContentHash id,
         IEnumerable<(Header Header, IReadOnlyList<Tag> Tags)> index,
@@ -59,14 +105,14 @@ namespace Hhs.Model.Types;
         IForeignObjects? foreign = null) =>
         Reopen(id, index, payloads, types, foreign, null);
 
-    /// <summary>The same for a replica that is written to: what its objects sign gets a nonce, which makes it an entry of its own.</summary>
+    /// <summary>Loads a replica for writing. Its new operations get a nonce, so that equal operations become distinct entries.</summary>
     /// <param name="id">The object's id.</param>
-    /// <param name="index">Header and tags of each entry, in the order in which they were admitted; none for a new object.</param>
-    /// <param name="payloads">Where payloads are read from.</param>
-    /// <param name="types">The types known here.</param>
-    /// <param name="foreign">The other objects known here; null for none.</param>
-    /// <param name="nonces">What makes nonces; null for none.</param>
-    /// <exception cref="ArgumentException">The index is not that of an object of a known type.</exception>
+    /// <param name="index">The header and tags of each entry, in the order in which the entries were admitted. Empty for a new object.</param>
+    /// <param name="payloads">The source of the entries' payloads.</param>
+    /// <param name="types">The registered data types.</param>
+    /// <param name="foreign">The other locally available objects, or null for none.</param>
+    /// <param name="nonces">The random source for nonces, or null to add no nonces.</param>
+    /// <exception cref="ArgumentException">The index is inconsistent, or the object's type is not registered.</exception>
     public static Replica Reopen(
         ContentHash id,
         IEnumerable<(Header Header, IReadOnlyList<Tag> Tags)> index,
@@ -80,32 +126,44 @@ namespace Hhs.Model.Types;
         return Reopen(id, log, payloads, types, foreign, nonces);
     }
 
-    /// <summary>The same with a log that was put together before.</summary>
-    internal static Replica Reopen(ContentHash id, DagLog log, IPayloadSource payloads, TypeRegistry types, IForeignObjects? foreign, IRandomSource? nonces)
+    /// <summary>Loads a replica from a log that has already been restored.</summary>
+    internal static Replica Reopen(
+        ContentHash id,
+        DagLog log,
+        IPayloadSource payloads,
+        TypeRegistry types,
+        IForeignObjects? foreign,
+        IRandomSource? nonces)
     {
         var replica = new Replica(id, log, payloads, types, foreign, nonces);
         if (replica.Log.Count == 0) return replica;
         var create = payloads.PayloadOf(id);
         string typeId = create.Text("type") ?? "";
-        // What was stored unread stays so: its entries were never judged by the type's rules.
+        // An object that was stored while its type was unknown stays uninterpreted, because the type's rules never validated its entries.
         IReplicatedType? type = replica.Log.TagsOf(0).Contains(OpaqueObject.Mark) ? new OpaqueType(typeId) : null;
-        if (type is null && !types.TryGet(typeId, out type)) throw new ArgumentException("the type of the object is not known", nameof(types));
-        if (RuleSet.IsOfOriginal(typeId)) replica.ReadRules(isRead: type is not OpaqueType);
+        if (type is null && !types.TryGet(typeId, out type))
+            throw new ArgumentException("the type of the object is not known", nameof(types));
+        if (RuleSet.IsOfOriginal(typeId))
+        {
+            replica._respelled.AddRange(log.EntriesWith(Respelling));
+            replica._rules.RestoreFromLog(isTypeKnown: type is not OpaqueType);
+        }
         replica.Object = type.Open(replica._scope, create);
         return replica;
     }
 
-    /// <summary>A part of an object, which goes on from a state: what stands on all of that is judged, what was written beside it waits for good.</summary>
+    /// <summary>Opens a partial copy, which starts from a snapshot instead of the full history.</summary>
+    /// <remarks>Entries that descend from the snapshot's whole version are validated as usual. Entries that are concurrent with it keep waiting.</remarks>
     /// <param name="create">The object's create entry.</param>
-    /// <param name="tips">The version that the state is of.</param>
-    /// <param name="held">What of the state is here.</param>
-    /// <param name="payloads">Where payloads are read from.</param>
-    /// <param name="hold">Keeps the payloads that the log begins with.</param>
-    /// <param name="types">The types known here.</param>
-    /// <param name="foreign">The other objects known here; null for none.</param>
-    /// <param name="nonces">What makes nonces; null for none.</param>
-    /// <param name="rules">What is known of its rule set, as <see cref="KnownRules"/>; null for nothing.</param>
-    /// <exception cref="InvalidDataException">The state is not one of an object of the type, or the type is not known.</exception>
+    /// <param name="tips">The version of the snapshot.</param>
+    /// <param name="held">The ranges of the snapshot that are available locally.</param>
+    /// <param name="payloads">The source of the entries' payloads.</param>
+    /// <param name="hold">Stores the create payload and the payloads of the synthetic entries with which the log begins.</param>
+    /// <param name="types">The registered data types.</param>
+    /// <param name="foreign">The other locally available objects, or null for none.</param>
+    /// <param name="nonces">The random source for nonces, or null to add no nonces.</param>
+    /// <param name="rules">The object's rule set in the format of <see cref="KnownRules"/>, or null if it is unknown.</param>
+    /// <exception cref="InvalidDataException">The type is not registered, or the snapshot is invalid for the type.</exception>
     internal static Replica OpenPart(
         Entry create, Position tips, HeldPart held, IPayloadSource payloads, Action<ContentHash, Literal.Map> hold,
         TypeRegistry types, IForeignObjects? foreign, IRandomSource? nonces, string? rules = null)
@@ -115,10 +173,10 @@ namespace Hhs.Model.Types;
         if (create.Payload is not Literal.Map payload || !types.TryGet(payload.Text("type") ?? "", out var type))
             throw new InvalidDataException("the type of the object is not known here");
         if (type.CheckCreate(payload, types, null) is { } why) throw new InvalidDataException(why.Detail);
-        replica.BeginRules(create, isFound: !RuleSet.IsOfOriginal(type.TypeId));
+        replica._rules.Initialize(create, isDecided: !RuleSet.IsOfOriginal(type.TypeId));
         hold(create.Hash, payload);
         replica.Object = type.Open(replica._scope, payload);
-        if (replica.HasOtherSpelling(held))
+        if (replica._rules.SnapshotUsesOtherSpelling(held))
         {
             replica._scope.Rules = RuleSet.OfOriginals.Last(rules => rules.Spelling != replica.Rules.Spelling);
             replica.Object = type.Open(replica._scope, payload);
@@ -127,11 +185,11 @@ namespace Hhs.Model.Types;
         return replica;
     }
 
-    /// <summary>Judges an entry and, if it is valid, appends it.</summary>
+    /// <summary>Validates an entry, and appends it to the log if it is valid.</summary>
     public Judgement Admit(Entry entry)
     {
         if (Log.Contains(entry.Hash)) return new Judgement.Known();
-        if (Rules != RuleSet.Ours) _scope.Judged = entry.ToldSpelling;   // to tell it takes another hash
+        if (Rules != RuleSet.Ours) _scope.Judged = entry.ToldSpelling;   // Native types skip this, because it can cost another hash.
         try
         {
             return Judge(entry);
@@ -142,6 +200,25 @@ namespace Hhs.Model.Types;
         }
     }
 
+    /// <inheritdoc cref="RuleSetResolver.Import"/>
+    internal void TakeRules(string? known) => _rules.Import(known);
+
+    /// <inheritdoc cref="RuleSetResolver.Assume"/>
+    internal void Assume(RuleSet rules, bool isSaid = false) => _rules.Assume(rules, isSaid);
+
+    /// <summary>Assumes the rule set of the object's permissions object, so that the first local write is signed in the same format.</summary>
+    internal void AssumeObserved()
+    {
+        if (Object?.ObservedRules is { } rules) Assume(rules);
+    }
+
+    /// <summary>Changes the rule set, and replaces <see cref="Object"/> with an instance that follows the new rules.</summary>
+    internal void SwitchRules(RuleSet rules)
+    {
+        _scope.Rules = rules;
+        if (_types.TryGet(Object!.TypeId, out var type)) Object = type.Open(_scope, _scope.PayloadOf(0));
+    }
+
     private Judgement Judge(Entry entry)
     {
         if (Object is null && entry.Header.PrevEntryHashes.Count == 0) return AdmitCreate(entry);
@@ -150,61 +227,76 @@ namespace Hhs.Model.Types;
         if (!Log.TryVersion(entry.Header.PrevEntryHashes, out var at)) return WaitFor(entry.Header.PrevEntryHashes);
         if (_scope.Held?.CanFollow(entry.Payload) == false) return WaitFor(entry.Header.PrevEntryHashes);
         var assumed = Rules;
-        bool isTold = TryFindRules(entry);
+        bool decidesRules = _rules.TryDecide(entry);
         var why = WhyNot(entry, at);
-        if (isTold && _scope.Held is not null)
+        if (decidesRules && _scope.Held is not null)
         {
-            // A replica of the whole object may know that it follows other rules.
-            bool dependsOnRules = assumed != Rules || entry.Difference != 0 || Object!.IsOfOneVersion((Literal.Map)entry.Payload);
+            // A partial copy must not decide the rule set from such an entry, because a full copy may already have decided otherwise.
+            bool dependsOnRules = assumed != Rules
+                || entry.Difference != 0
+                || Object!.IsOfOneVersion((Literal.Map)entry.Payload);
             if (dependsOnRules) why = WaitFor(entry.Header.PrevEntryHashes);
         }
-        if (why is { } not)
+        if (why is { } notAdmitted)
         {
-            if (assumed != Rules) Follow(assumed);   // only what stays in the log tells
-            return not;
+            if (assumed != Rules) SwitchRules(assumed);   // Only an admitted entry may change the rule set.
+            return notAdmitted;
         }
         var tags = Object!.Describe((Literal.Map)entry.Payload, entry.Hash);
-        if (!isTold) return Append(entry, tags);
+        if (!decidesRules) return Append(entry, tags);
         _scope.AreRulesFound = true;
-        return Append(entry, tags.Append(new(RulesKey, Rules.Name)));
+        return Append(entry, tags.Append(new(RuleSetResolver.TagKey, Rules.Name)));
     }
 
     private Judgement? WhyNot(Entry entry, DagVersion at)
     {
         var verdict = Object!.CheckEntry(entry, at);
-        if (verdict is Verdict.Waiting(var on)) return new Judgement.Waiting([on]);   // it may tell the rules then
+        // Wait before checking the spelling, because the entry may still decide the rule set.
+        if (verdict is Verdict.Waiting(var on)) return new Judgement.Waiting([on]);
         if (entry.WhyNotSpelledBy(Spelling) is { } spelled) return new Judgement.Refused(spelled);
         return verdict is Verdict.Refused(var why) ? new Judgement.Refused(why) : null;
     }
 
-    // The object's id is the hash of its create entry at the empty position.
+    // Admits the first entry, which has no predecessors and whose hash must be the object's id.
     private Judgement AdmitCreate(Entry entry)
     {
         if (entry.Hash != Id)
-            return new Judgement.Refused(new(RejectCode.InvalidOperation, "the first entry of an object must be the create entry that its id names"));
-        if (entry.Payload is not Literal.Map create || create.Text("action") != "create" || create.Text("type") is not { } typeId)
-            return new Judgement.Refused(new(RejectCode.InvalidOperation, "a create payload has an action 'create' and a type"));
-        // Of a type that is not known here the object is kept and relayed, unless that is switched off.
+            return Refuse(RejectCode.InvalidOperation, "the first entry of an object must be the create entry that its id names");
+        if (entry.Payload is not Literal.Map create
+            || create.Text("action") != "create"
+            || create.Text("type") is not { } typeId)
+        {
+            return Refuse(RejectCode.InvalidOperation, "a create payload has an action 'create' and a type");
+        }
+        // An object of an unknown type is stored and relayed without being interpreted, unless the registry forbids that.
         IReplicatedType? type = _types.TryGet(typeId, out var known) ? known : null;
         if (type is null && _types.RelaysUnknown) type = new OpaqueType(typeId);
-        if (type is null) return new Judgement.Refused(new(RejectCode.Unsupported, $"unknown type '{Reject.Excerpt(typeId)}'"));
+        if (type is null) return Refuse(RejectCode.Unsupported, $"unknown type '{Reject.Excerpt(typeId)}'");
         bool isOfOriginal = RuleSet.IsOfOriginal(typeId);
-        BeginRules(entry, isFound: !isOfOriginal || known is null);
-        if (!isOfOriginal && entry.WhyNotSpelledBy(Json.Spelling.Ours) is { } spelled) return new Judgement.Refused(spelled);
-        if ((WhyOutOfBounds(entry) ?? type.CheckCreate(create, _types, null)) is { } why) return new Judgement.Refused(why);
+        _rules.Initialize(entry, isDecided: !isOfOriginal || known is null);
+        if (!isOfOriginal && entry.WhyNotSpelledBy(Json.Spelling.Ours) is { } spelled)
+            return new Judgement.Refused(spelled);
+        if (WhyOutOfBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
+        if (type.CheckCreate(create, _types, null) is { } why) return new Judgement.Refused(why);
         Object = type.Open(_scope, create);
-        // What was chosen for it is not what its capability object follows, and that decides.
+        // An object with a permissions object must follow that object's rule set, so the caller's choice is not final.
         if (isOfOriginal && Object.References.Count > 0) _scope.AreRulesFound = false;
         var tags = Object.TagsOfCreate();
-        if (isOfOriginal && known is not null) return Append(entry, tags.Append(new(RulesKey, MarkedRulesName)));
+        if (isOfOriginal && known is not null)
+            return Append(entry, tags.Append(new(RuleSetResolver.TagKey, _rules.StoredName)));
         return Append(entry, tags);
     }
+
+    private Reject? WhyOutOfBounds(Entry entry) =>
+        PayloadBounds.Check(entry.Payload, Rules.DepthMax, Rules.RefusesLoneSurrogates);
+
+    private static Judgement.Refused Refuse(RejectCode code, string detail) => new(new Reject(code, detail));
 
     private static Judgement.Waiting WaitFor(Position missing) => new([.. missing.Select(Dependency.OnEntry)]);
 
     private Judgement.Admitted Append(Entry entry, IEnumerable<Tag> tags)
     {
-        // Of a part only what is here is found again.
+        // A partial copy indexes only the data that it holds.
         if (_scope.Held is { } held) tags = tags.Where(held.Has);
         if (Rules.Spelling != Json.Spelling.Ours && entry.IsRespelled)
         {
@@ -214,4 +306,7 @@ namespace Hhs.Model.Types;
         Tag[] all = tags as Tag[] ?? [.. tags];
         return new(Log.Append(entry.Header, all), all);
     }
+
+    /// <summary>Marks entries whose payload is hashed in the RFC 8785 form, which earlier releases cannot verify.</summary>
+    private static readonly Tag Respelling = new("text", "rfc8785");
 }

@@ -1,85 +1,162 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
+using Hhs.Model.Packing;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>The graph of one object's admitted entries, and what can be asked about it.</summary>
+/// <summary>The history graph (DAG) of one object: its validated entries, their predecessors and their tags.</summary>
 /// <remarks>
-/// Every entry gets a dense number in arrival order, which is a topological order; all else is integers. The graph is split
-/// into totally ordered chains (<see cref="Chains"/>), so a history is a count for each chain (<see cref="HistoryClock"/>), and
-/// whether one entry is in another's history is one look-up. Entries of a linear run share one clock.
-/// Accepted as the original does: predecessors that are not minimal, and further entries without predecessors.
-/// A caller appends only what it has checked; payloads are kept elsewhere. One thread appends and asks; other threads may
-/// meanwhile use <see cref="Contains"/>, <see cref="TryIndex"/>, <see cref="HashOf"/>, <see cref="PayloadHashOf"/> and <see cref="HeaderOf"/>,
-/// about entries whose numbers that thread has published to them.
+/// <para>
+/// Job: the log answers questions about history, such as "is this entry an ancestor of that one?", "where do two versions
+/// fork?" and "which are the latest entries with this tag?". Data types compute their values from these answers.
+/// </para>
+/// <para>
+/// Inputs and outputs: <see cref="Append(Header, IReadOnlyList{Tag})"/> takes a header that the caller has validated. Payloads
+/// are stored elsewhere. Entries are numbered from 0 in arrival order, so an entry's number is higher than its ancestors'.
+/// Queries use these numbers and <see cref="DagVersion"/>s, which are valid only for this log. A <see cref="Position"/> is portable.
+/// </para>
+/// <para>
+/// Design: the graph is split into chains, in which each entry is an ancestor of the next. A history is then a count of entries
+/// for each chain (<see cref="HistoryClock"/>), and an ancestor test is one lookup. A linear run of entries shares one clock.
+/// </para>
+/// <para>
+/// Threading: one thread appends and queries. Other threads may meanwhile call <see cref="Contains"/>, <see cref="TryIndex"/>,
+/// <see cref="HashOf"/>, <see cref="PayloadHashOf"/> and <see cref="HeaderOf"/> for entries that this thread has published to them.
+/// </para>
+/// <para>
+/// Invariants: the log only grows, and holds all predecessors of its entries. Like the TypeScript version, it accepts
+/// redundant predecessors (one is an ancestor of another), and more than one entry without predecessors.
+/// </para>
+/// <para>Neighbours: <c>Replica</c> validates and appends entries. <c>CoverQuery</c>, <c>ForkQuery</c> and <c>TagIndex</c> run the searches.</para>
 /// Source: docs/protocol/entries.md, docs/decisions.md.
 /// </remarks>
-public sealed partial class DagLog
+public sealed class DagLog
 {
     private readonly Numbering<ContentHash> _hashes;
     private readonly List<ContentHash> _payloadHashes = [];
-    private readonly Clocks _clocks = new();   // without the entry's own chain, whose count is position + 1
+    private readonly Clocks _clocks = new();   // A stored clock is not current for the entry's own chain, whose count is the entry's position + 1.
     private readonly MergeMemo _merges = new();
     private readonly Chains _chains = new();
     private readonly TagIndex _tags = new();
     private RunList _chainOf, _positionOf;
 
-    // Predecessors: the number itself for one, ~offset into the pool (count, then numbers) otherwise.
+    // For each entry with exactly one predecessor, that predecessor's number. Otherwise ~offset into _prevPool, which holds a count and then the numbers.
     private IntList _prev;
     private IntList _prevPool;
 
     private readonly TipSet _tips = new();
-    private DagVersion? _frontier;      // null when entries came since it was asked for
+    private DagVersion? _frontier;      // The cached heads, or null after an append.
     private HistoryClock _clockOfAll = HistoryClock.Empty;
-    private int _clockedCount;          // how many entries _clockOfAll contains
+    private int _clockedCount;          // The number of entries that _clockOfAll includes.
 
-    /// <summary>Number of entries.</summary>
+    private readonly int _restored;   // The number of entries that were loaded from a store, whose payload hashes are computed on demand.
+    private readonly Func<ContentHash, Position, ContentHash> _payloadHashOf =
+        (_, _) => throw new InvalidOperationException("no entry was restored");
+    private UnreadTags? _unread = new([]);
+
+    private SnapshotBase? _base;   // Null unless the log belongs to a partial copy.
+    private int _baseEntry = -1;   // The highest entry number for which IsOfBase is true.
+
+    /// <summary>Creates an empty log.</summary>
+    public DagLog() => _hashes = new();
+
+    /// <summary>Restores a log from a store, which has already checked the data's integrity. Tags are indexed later, when queries need them.</summary>
+    /// <param name="start">The stored entries, starting with the first entry.</param>
+    /// <param name="payloadHashOf">Computes a payload hash from an entry's hash and predecessors. It is called rarely, but also from other threads.</param>
+    /// <exception cref="ArgumentException">An entry occurs twice.</exception>
+    /// <exception cref="InvalidDataException">The blocks are inconsistent.</exception>
+    internal DagLog(LogStart start, Func<ContentHash, Position, ContentHash> payloadHashOf)
+    {
+        _restored = start.Count;
+        _hashes = new(start.Names, _restored);
+        if (_restored == 0) return;
+        _payloadHashOf = payloadHashOf;
+        _prev.Reserve(start.Names.Length);
+        bool[] isBuiltOn = new bool[_restored];
+        var prev = new List<int>();
+        int entry = 0;
+        foreach (var block in start.Blocks)
+        {
+            var numbers = block.Prev.Span;
+            for (int end = entry + block.Count; entry < end;)
+            {
+                int run = entry == 0 ? 0 : Math.Min(RunLength(numbers), end - entry);
+                if (run > 0)
+                {
+                    PlaceRun(entry, run);
+                    isBuiltOn.AsSpan(entry - 1, run).Fill(true);
+                    numbers = numbers[(2 * run)..];
+                    entry += run;
+                    continue;
+                }
+                if (!TryTakePrev(ref numbers, entry, prev))
+                    throw new InvalidDataException("the object's index is unreadable, so the store is damaged");
+                var before = CollectionsMarshal.AsSpan(prev);
+                Place(entry++, before);
+                foreach (int p in before) isBuiltOn[p] = true;
+            }
+        }
+        for (entry = 0; entry < _restored; entry++)
+        {
+            int next = isBuiltOn.AsSpan(entry).IndexOf(false);
+            if (next < 0) break;
+            _tips.Add(entry += next, []);
+        }
+        _unread = new(start.Blocks);
+    }
+
+    /// <summary>The number of entries in the log.</summary>
     public int Count => _hashes.Count;
 
-    /// <summary>Minimal cover of all entries: those without successors.</summary>
+    /// <summary>The current version, whose heads are the entries without successors.</summary>
     public DagVersion FrontierVersion => _frontier ??= new(_tips.Entries, ClockOfAll());
 
-    /// <summary>The frontier as hashes.</summary>
+    /// <summary>The hashes of the current heads, which are the entries without successors.</summary>
     public Position Frontier => PositionOf(FrontierVersion);
 
-    /// <summary>Whether the entry is in the log.</summary>
+    /// <summary>Returns true if the entry is in the log.</summary>
     public bool Contains(ContentHash hash) => _hashes.TryFind(hash, out _);
 
-    /// <summary>The entry's number, if it is in the log.</summary>
+    /// <summary>Finds an entry's number by its hash. Returns false if the entry is not in the log.</summary>
     public bool TryIndex(ContentHash hash, out int entry) => _hashes.TryFind(hash, out entry);
 
-    /// <summary>The entry's hash.</summary>
+    /// <summary>Returns the hash of the entry with the given number.</summary>
     public ContentHash HashOf(int entry) => _hashes[entry];
 
-    /// <summary>The hash of the entry's payload.</summary>
+    /// <summary>Returns the hash of the entry's payload.</summary>
     public ContentHash PayloadHashOf(int entry) => HeaderOf(entry).PayloadHash;
 
-    /// <summary>The entry's predecessors in ordinal order of their hashes.</summary>
+    /// <summary>Returns the numbers of the entry's predecessors, in the order of their hashes.</summary>
     public ReadOnlySpan<int> PrevOf(int entry)
     {
         int code = _prev[entry];
         return code >= 0 ? _prev.Slice(entry, 1) : _prevPool.Slice(~code + 1, _prevPool[~code]);
     }
 
-    /// <summary>The entry's header, put together again.</summary>
+    /// <summary>Rebuilds the entry's header.</summary>
     public Header HeaderOf(int entry)
     {
         var (prev, hash) = (PositionOf(PrevOf(entry)), HashOf(entry));
         return new(entry < _restored ? _payloadHashOf(hash, prev) : _payloadHashes[entry - _restored], prev, hash);
     }
 
-    /// <summary>The entry's tags.</summary>
+    /// <summary>Returns the entry's tags.</summary>
     public IReadOnlyList<Tag> TagsOf(int entry) => Unread?.TagsOf(entry) ?? Index.TagsOf(entry);
 
-    /// <summary>All tags ever seen under a key, such as all elements of a set, in order of arrival.</summary>
+    /// <summary>Returns all distinct tags with the key, in order of first appearance. For a set, these are all elements that were ever added.</summary>
     public IEnumerable<Tag> TagValues(string key) => Unread?.MayHave(key) == false ? [] : Index.TagsUnder(key);
 
-    /// <summary>Those that only one entry bears, with that entry, if it is in a history and passes: it is their cover.</summary>
-    internal IEnumerable<(string Value, int Entry)> LoneTags(string key, DagVersion from, Func<int, bool>? predicate) => Index.LoneTagsUnder(key)
-        .Where(tag => tag.Position < from.Clock.Get(tag.Chain) && predicate?.Invoke(ChainsOfGraph.EntryAt(tag.Chain, tag.Position)) != false)
-        .Select(tag => (tag.Value, ChainsOfGraph.EntryAt(tag.Chain, tag.Position)));
+    /// <summary>
+    /// Returns the tags with the key that occur on exactly one entry, if that entry is in the version and passes the predicate.
+    /// That entry is the tag's whole cover.
+    /// </summary>
+    internal IEnumerable<(string Value, int Entry)> LoneTags(string key, DagVersion from, Func<int, bool>? predicate) =>
+        Index.LoneTagsUnder(key)
+            .Where(tag => tag.Position < from.Clock.Get(tag.Chain)
+                && predicate?.Invoke(ChainsOfGraph.EntryAt(tag.Chain, tag.Position)) != false)
+            .Select(tag => (tag.Value, ChainsOfGraph.EntryAt(tag.Chain, tag.Position)));
 
-    /// <summary>Adds an entry; answers its number.</summary>
+    /// <summary>Appends an entry and returns its number.</summary>
     /// <exception cref="ArgumentException">The entry is in the log already, or a predecessor is not.</exception>
     public int Append(Header header, IReadOnlyList<Tag> tags)
     {
@@ -87,7 +164,7 @@ public sealed partial class DagLog
         Span<int> prev = hashes.Length <= 64 ? stackalloc int[hashes.Length] : new int[hashes.Length];
         if (_base is not null)
         {
-            if (!TryAbove(header.PrevEntryHashes, out int[]? above))
+            if (!_base.TryResolve(header.PrevEntryHashes, out int[]? above))
                 throw new ArgumentException($"a predecessor of entry {header.Hash.Short} is not in the log", nameof(header));
             prev = above;
         }
@@ -98,7 +175,7 @@ public sealed partial class DagLog
         }
 
         int entry = _hashes.Add(header.Hash, out bool isNew);
-        // Appending an entry again would put it back into the frontier.
+        // Refuse a duplicate, because appending it would make the entry a head again.
         if (!isNew) throw new ArgumentException($"entry {header.Hash.Short} is in the log already", nameof(header));
         _payloadHashes.Add(header.PayloadHash);
         int chain = Place(entry, prev);
@@ -110,11 +187,11 @@ public sealed partial class DagLog
         return entry;
     }
 
-    /// <summary>The hashes of a position that are not in the log; the empty position if all are.</summary>
+    /// <summary>Returns the hashes of a position that are not in the log. The result is empty if none is missing.</summary>
     public Position MissingOf(Position position)
     {
-        if (_base is not null) return MissingAbove(position);
-        List<ContentHash>? missing = null;   // of most entries there is none
+        if (_base is not null) return _base.MissingOf(position);
+        List<ContentHash>? missing = null;   // The list is allocated lazily, because usually nothing is missing.
         foreach (var hash in position.Hashes)
         {
             if (!Contains(hash)) (missing ??= []).Add(hash);
@@ -122,13 +199,13 @@ public sealed partial class DagLog
         return Position.Of(CollectionsMarshal.AsSpan(missing));
     }
 
-    /// <summary>Resolves a position; false if some hash is not in the log, see <see cref="MissingOf"/>.</summary>
+    /// <summary>Converts a position to a version of this log. Returns false if an entry is missing, which <see cref="MissingOf"/> can identify.</summary>
     public bool TryVersion(Position position, [NotNullWhen(true)] out DagVersion? version)
     {
         version = null;
         if (_base is not null)
         {
-            if (TryAbove(position, out int[]? above)) version = VersionOf(above);
+            if (_base.TryResolve(position, out int[]? above)) version = VersionOf(above);
             return version is not null;
         }
         var tips = new int[position.Count];
@@ -140,16 +217,16 @@ public sealed partial class DagLog
         return true;
     }
 
-    /// <summary>The version with the entry as its only tip.</summary>
+    /// <summary>Returns the version whose only head is the entry.</summary>
     public DagVersion VersionOf(int entry) => new([entry], ClockOf(entry));
 
-    /// <summary>How many entries the entry's history has, itself included. Costs one step a chain.</summary>
+    /// <summary>Returns the number of entries in the entry's history, including the entry itself. The cost is proportional to the number of chains.</summary>
     public long HistorySizeOf(int entry) => SizeOf(ClockOf(entry));
 
-    /// <summary>How many entries the version's history has. Costs one step a chain.</summary>
+    /// <summary>Returns the number of entries in the version's history. The cost is proportional to the number of chains.</summary>
     internal long HistorySizeOf(DagVersion version) => SizeOf(version.Clock);
 
-    /// <summary>The version with the entries as its tips, in any order, repeated or not.</summary>
+    /// <summary>Returns the version whose heads are the given entries. Their order and any duplicates do not matter.</summary>
     public DagVersion VersionOf(params ReadOnlySpan<int> entries)
     {
         if (entries.Length == 0) return DagVersion.Empty;
@@ -167,16 +244,16 @@ public sealed partial class DagLog
         return new(tips[..distinct], clock);
     }
 
-    /// <summary>The version with the histories of the entries, in any order, repeated or not, whose tips do not reach one another.</summary>
+    /// <summary>Returns the version that contains the given entries and their ancestors, with no head that is an ancestor of another head.</summary>
     internal DagVersion MinimalVersionOf(IEnumerable<int> entries) => VersionOf(Maximal([.. entries.Distinct().Order()]));
 
-    /// <summary>The version as hashes.</summary>
+    /// <summary>Returns the hashes of the version's heads.</summary>
     public Position PositionOf(DagVersion version) => version.Names ??= PositionOf(version.Tips);
 
-    /// <summary>Whether the entry is in the version's history (its own entries are).</summary>
+    /// <summary>Returns true if the entry is one of the version's heads or an ancestor of a head.</summary>
     public bool Includes(DagVersion version, int entry) => Includes(version.Clock, entry);
 
-    /// <summary>Whether all of the second version's history is in the first's.</summary>
+    /// <summary>Returns true if <paramref name="version"/> contains the whole history of <paramref name="other"/>.</summary>
     public bool Includes(DagVersion version, DagVersion other)
     {
         foreach (int tip in other.Tips)
@@ -186,11 +263,11 @@ public sealed partial class DagLog
         return true;
     }
 
-    /// <summary>Whether the first entry is the second one or in its history.</summary>
+    /// <summary>Returns true if <paramref name="entry"/> is <paramref name="later"/> or one of its ancestors.</summary>
     public bool Precedes(int entry, int later) =>
         _chainOf[entry] == _chainOf[later] ? entry <= later : _clocks[later].Get(_chainOf[entry]) > _positionOf[entry];
 
-    /// <summary>The version's history, each entry after its predecessors. The log may grow meanwhile.</summary>
+    /// <summary>Enumerates the version's history, each entry after its predecessors. Entries may be appended during the enumeration.</summary>
     public IEnumerable<int> EntriesIn(DagVersion version)
     {
         if (version.Tips.Length == 0) yield break;
@@ -201,7 +278,10 @@ public sealed partial class DagLog
         }
     }
 
-    /// <summary>What is in one version's history and not in another's, each entry after its predecessors. Costs the difference.</summary>
+    /// <summary>
+    /// Returns the entries that are in <paramref name="upTo"/> but not in <paramref name="after"/>, each after its predecessors.
+    /// The cost depends only on the difference.
+    /// </summary>
     public IReadOnlyList<int> EntriesBetween(DagVersion after, DagVersion upTo)
     {
         var entries = new List<int>();
@@ -213,7 +293,10 @@ public sealed partial class DagLog
         return entries;
     }
 
-    /// <summary>As <see cref="EntriesBetween(DagVersion, DagVersion)"/>, of the entries that pass a filter. Costs the result and a search a chain.</summary>
+    /// <summary>
+    /// Returns the entries that match the filter, and are in <paramref name="upTo"/> but not in <paramref name="after"/>.
+    /// It needs a binary search per chain instead of a scan.
+    /// </summary>
     public IReadOnlyList<int> EntriesBetween(DagVersion after, DagVersion upTo, TagFilter filter)
     {
         var entries = new List<int>();
@@ -236,35 +319,140 @@ public sealed partial class DagLog
         return entries;
     }
 
-    /// <summary>The version with the same history whose tips do not reach one another.</summary>
+    /// <summary>Returns an equivalent version without the heads that are ancestors of other heads.</summary>
     public DagVersion MinimalCover(DagVersion version)
     {
         int[] tips = Maximal(version.Tips);
         return tips.Length == version.Tips.Length ? version : new(tips, version.Clock);
     }
 
-    /// <summary>Last answer about two versions, by whoever asks such questions: of nested objects each asks the same.</summary>
-    internal (DagVersion Start, DagVersion End, DagVersion Answer)[] LastAnswer { get; set; } = [];   // in one piece for readers on other threads
+    /// <summary>Caches the last revision bound that was computed for two versions, because every nested object asks for the same bound.</summary>
+    // An array of at most one item, so that other threads see the tuple replaced atomically.
+    internal (DagVersion Start, DagVersion End, DagVersion Answer)[] LastAnswer { get; set; } = [];
 
-    /// <summary>Where two versions part.</summary>
+    /// <summary>Finds where the histories of two versions diverge.</summary>
     public ForkPosition Fork(DagVersion a, DagVersion b) => ForkQuery.Run(this, a, b);
 
-    /// <summary>Minimal cover of what all the versions have in common.</summary>
-    /// <exception cref="ArgumentException">There is no version.</exception>
+    /// <summary>Returns the latest version that is contained in all given versions.</summary>
+    /// <exception cref="ArgumentException">No version is given.</exception>
     public DagVersion Meet(params ReadOnlySpan<DagVersion> versions)
     {
         if (versions.Length == 0) throw new ArgumentException("the meet of no version is not defined", nameof(versions));
         var meet = MinimalCover(versions[0]);
-        // Of a thousand that were written side by side, the first two come to what all have in common.
-        foreach (var version in versions[1..]) if (!Includes(version, meet)) meet = ForkQuery.CommonFrontier(this, meet, version);
+        // With many concurrent versions, the first two usually give the result, so the others need only a cheap inclusion test.
+        foreach (var version in versions[1..])
+        {
+            if (!Includes(version, meet)) meet = ForkQuery.CommonFrontier(this, meet, version);
+        }
         return meet;
     }
 
-    /// <summary>What a version and the predecessors of an entry have in common; the version itself where these have all of it.</summary>
+    /// <summary>
+    /// Returns the part of a version's history that the entry's predecessors also contain. Returns the version itself if they contain all of it.
+    /// </summary>
     internal DagVersion HistoryWithin(DagVersion version, int entry)
     {
         var below = VersionOf(PrevOf(entry));
         return Includes(below, version) ? version : Meet(version, below);
+    }
+
+    /// <summary>Returns a cover: the latest entries in the version's history that match the filter and the predicate, sorted by hash.</summary>
+    /// <remarks>
+    /// The search continues past entries that do not match. The predicate is called in descending order of entry number,
+    /// and is not called for ancestors of a match. Source: docs/protocol/entries.md#covers.
+    /// </remarks>
+    public IReadOnlyList<int> Cover(DagVersion from, TagFilter filter, Func<int, bool>? predicate = null) =>
+        CoverQuery.Run(this, from, DagVersion.Empty, filter, predicate);
+
+    /// <summary>
+    /// Returns the latest matching entries in the history of <paramref name="from"/> that are concurrent with every head of <paramref name="to"/>.
+    /// </summary>
+    /// <remarks>
+    /// The search skips those heads, their ancestors and their descendants, and continues past them. Source: docs/protocol/entries.md#covers.
+    /// </remarks>
+    public IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate = null) =>
+        CoverQuery.Run(this, from, to, filter, predicate);
+
+    /// <summary>Returns the latest matching entries that are concurrent with a version, under either definition of concurrency.</summary>
+    /// <remarks>
+    /// If <paramref name="besideATip"/> is true, an entry that descends from only some heads is concurrent too, and no entry is concurrent
+    /// with the empty version.
+    /// </remarks>
+    internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate, bool besideATip)
+    {
+        if (ReferenceEquals(from, to)) return [];
+        if (besideATip && to.Tips.Length == 0) return [];
+        return CoverQuery.Run(this, from, to, filter, predicate, besideATip);
+    }
+
+    /// <summary>
+    /// Returns true if the entry is outside the version's history and descends from none of its heads.
+    /// If <paramref name="besideATip"/> is true, lacking one head is enough.
+    /// </summary>
+    internal bool IsConcurrent(DagVersion version, int entry, bool besideATip) =>
+        !Includes(version, entry) && !IsAbove(entry, version, ofAllTips: besideATip);
+
+    /// <summary>Returns true if the entry's history contains any head of the version, or all heads if <paramref name="ofAllTips"/> is true.</summary>
+    internal bool IsAbove(int entry, DagVersion version, bool ofAllTips)
+    {
+        foreach (int tip in version.Tips)
+        {
+            if (Precedes(tip, entry) != ofAllTips) return !ofAllTips;
+        }
+        return ofAllTips;
+    }
+
+    /// <summary>Returns the largest version whose history contains none of the given entries. It costs one binary search per chain.</summary>
+    /// <param name="entries">The entries to exclude. Hashes that are not in the log are ignored.</param>
+    /// <param name="count">The result contains only entries whose numbers are below this count.</param>
+    internal DagVersion VersionWithout(IEnumerable<ContentHash> entries, int count)
+    {
+        var numbers = entries.Select(hash => TryIndex(hash, out int entry) ? entry : -1).Where(entry => entry >= 0);
+        int[] earliest = [.. numbers.Order().DistinctBy(ChainOf)];
+        var ends = new List<int>();
+        for (int chain = 0; chain < _chains.Count; chain++)
+        {
+            // Each entry of a chain descends from the previous entry, so the included entries are a prefix of the chain.
+            int taken = 0, left = _chains.LengthOf(chain);
+            while (taken < left)
+            {
+                int middle = (taken + left) / 2, entry = _chains.EntryAt(chain, middle);
+                if (entry >= count || Array.Exists(earliest, other => Precedes(other, entry))) left = middle;
+                else taken = middle + 1;
+            }
+            if (taken > 0) ends.Add(_chains.EntryAt(chain, taken - 1));
+        }
+        return MinimalVersionOf(ends);
+    }
+
+    /// <summary>Returns the ascending numbers of all entries that have the tag.</summary>
+    internal IReadOnlyList<int> EntriesWith(Tag tag) => EntriesBetween(DagVersion.Empty, FrontierVersion, TagFilter.Of(tag));
+
+    /// <summary>Returns true if the entry is synthetic, such as an entry that reproduces a partial copy's snapshot.</summary>
+    /// <remarks>Such entries take effect regardless of their author's permissions, because their data was already validated.</remarks>
+    internal bool IsOfBase(int entry) => entry <= _baseEntry;
+
+    /// <summary>Makes all present and future entries take effect regardless of permissions. Use it for a synthetic log of already validated data.</summary>
+    internal void CountAll() => _baseEntry = int.MaxValue;
+
+    /// <summary>True if all entries take effect regardless of permissions.</summary>
+    internal bool CountsAll => _baseEntry == int.MaxValue;
+
+    /// <summary>
+    /// Finishes the synthetic start of a partial copy's log. It declares that the entries so far reproduce the snapshot at the given version.
+    /// </summary>
+    internal void EndBase(Position version)
+    {
+        var name = CanonicalJson.Hash(version.ToLiteral());
+        int entry = Append(new Header(name, PositionOf(FrontierVersion), name), []);
+        (_base, _baseEntry) = (new(version, entry, _hashes), entry);
+    }
+
+    /// <summary>Finds the posting list of each term in the filter, shortest first. Returns false if any term is on no entry.</summary>
+    internal bool TryFind(TagFilter filter, out Postings[] terms)
+    {
+        terms = [];
+        return Unread?.TryFind(filter, PlaceOf, out terms) ?? Index.TryFind(filter, out terms);
     }
 
     internal Chains ChainsOfGraph => _chains;
@@ -284,20 +472,20 @@ public sealed partial class DagLog
 
     internal bool Includes(HistoryClock clock, int entry) => clock.Get(_chainOf[entry]) > _positionOf[entry];
 
-    /// <summary>The clock of the entry's history, itself included.</summary>
+    /// <summary>Returns the clock of the entry's history, including the entry itself.</summary>
     internal HistoryClock ClockOf(int entry) => _clocks[entry].With(_chainOf[entry], _positionOf[entry] + 1);
 
-    /// <summary>The clock of a history joined with an entry's.</summary>
+    /// <summary>Returns the clock of the union of a history and the entry's history.</summary>
     internal HistoryClock Joined(HistoryClock clock, int entry) =>
         HistoryClock.Max(clock, _clocks[entry]).With(_chainOf[entry], _positionOf[entry] + 1);
 
-    /// <summary>Those of the entries (ascending, distinct) that no other one reaches, ascending.</summary>
+    /// <summary>Returns the entries that are not ancestors of another given entry. The input must be distinct and ascending, and so is the result.</summary>
     internal int[] Maximal(ReadOnlySpan<int> entries)
     {
         if (entries.Length <= 1) return entries.ToArray();
         var maximal = new List<int>();
         var below = HistoryClock.Empty;
-        // Whatever reaches an entry has a higher number, so it has been met before.
+        // Descendants have higher numbers, so iterating backwards visits them before their ancestors.
         for (int i = entries.Length - 1; i >= 0; i--)
         {
             if (Includes(below, entries[i])) continue;
@@ -318,11 +506,7 @@ public sealed partial class DagLog
     internal Position PositionOf(ReadOnlySpan<int> entries)
     {
         if (entries.Length == 0) return Position.Empty;
-        if (_base is not null && entries.Contains(_baseEntry))
-        {
-            int stands = _baseEntry;
-            return Position.Of([.. _base, .. entries.ToArray().Where(entry => entry != stands).Select(entry => _hashes[entry])]);
-        }
+        if (_base is not null && entries.Contains(_baseEntry)) return _base.PositionOf(entries);
         var hashes = new ContentHash[entries.Length];
         for (int i = 0; i < hashes.Length; i++) hashes[i] = _hashes[entries[i]];
         return Position.Of(hashes);
@@ -330,7 +514,7 @@ public sealed partial class DagLog
 
     private static long SizeOf(HistoryClock clock) => HistoryClock.Differences(HistoryClock.Empty, clock).Sum(part => (long)part.Right);
 
-    // Gives the entry its predecessors, clock, chain and position; answers the chain.
+    // Records a new entry's predecessors, clock, chain and position. Returns the chain.
     private int Place(int entry, ReadOnlySpan<int> prev)
     {
         int chain = -1;
@@ -378,7 +562,7 @@ public sealed partial class DagLog
         return chain;
     }
 
-    // Brought up to date when asked for: a bulk load pays for it once a chain, not once an entry.
+    // Returns the clock of the whole log. It is updated lazily, so that a bulk load updates it once per chain instead of once per entry.
     private HistoryClock ClockOfAll()
     {
         for (; _clockedCount < Count; _clockedCount++)
@@ -389,4 +573,52 @@ public sealed partial class DagLog
     }
 
     private bool IsEnd(int entry) => _positionOf[entry] == _chains.LengthOf(_chainOf[entry]) - 1;
+
+    // Counts the leading entries whose only predecessor is the previous entry. Each such entry is encoded as the two bytes 1, 1.
+    private static int RunLength(ReadOnlySpan<byte> numbers)
+    {
+        int other = numbers.IndexOfAnyExcept((byte)1);
+        return (other < 0 ? numbers.Length : other) / 2;
+    }
+
+    // A fast equivalent of calling Place for a run of entries that each follow the previous entry. The run extends the chain of the last added entry.
+    private void PlaceRun(int first, int count)
+    {
+        int chain = _chainOf[first - 1];
+        _clocks.AddThatOf(first - 1, count);
+        _prev.AddRun(first - 1, count);
+        _positionOf.AddRun(_positionOf[first - 1] + 1, 1, count);
+        _chainOf.AddRun(chain, 0, count);
+        _chains.AppendRun(chain, first, count);
+    }
+
+    private static bool TryTakePrev(ref ReadOnlySpan<byte> from, int entry, List<int> prev)
+    {
+        prev.Clear();
+        if (!Varint.TryTake(ref from, out int count)) return false;
+        for (; count > 0; count--)
+        {
+            if (!Varint.TryTake(ref from, out int distance) || distance < 1 || distance > entry) return false;
+            prev.Add(entry - distance);
+        }
+        return true;
+    }
+
+    // The tags that are not indexed yet, or null once the index exists. The getter builds the index when scanning has become too expensive.
+    private UnreadTags? Unread
+    {
+        get
+        {
+            if (_unread?.IsWornOut == true) ReadTags();
+            return _unread;
+        }
+    }
+
+    private (int Chain, int Position) PlaceOf(int entry) => (_chainOf[entry], _positionOf[entry]);
+
+    private void ReadTags()
+    {
+        _unread!.AddTo(_tags, PlaceOf);
+        _unread = null;
+    }
 }

@@ -4,8 +4,28 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>A header and the payload that it names: whoever holds one need not check their hashes again.</summary>
-/// <remarks>Says nothing of whether the entry's predecessors are known or its type accepts it. Source: docs/protocol/entries.md#headers.</remarks>
+/// <summary>One change to an object: a header and the payload that matches the header's hash.</summary>
+/// <remarks>
+/// <para>
+/// Job: an entry is the unit that replicas write, store and exchange, like a commit in Git. The payload is a JSON value that
+/// describes the operation. The header holds the payload's hash and the hashes of the predecessor entries.
+/// The header's hash identifies the entry, and so covers the entry's whole history.
+/// </para>
+/// <para>
+/// Inputs: <see cref="Make(Literal, Position)"/> builds an entry for a local write. <c>TryMake</c> joins a header and a payload
+/// that came from a peer or a store, and refuses them if the hash does not match.
+/// </para>
+/// <para>
+/// Invariant: the payload hashes to the header's payload hash, so code that receives an entry need not verify the hashes.
+/// Canonical JSON has two forms ("spellings"), which differ for control characters and arrays of over ten items.
+/// The hash may match either form. An entry does not prove that its predecessors exist, or that its operation is valid.
+/// </para>
+/// <para>Threading: entries are immutable, and any thread may use them.</para>
+/// <para>
+/// Neighbours: <c>Replica.Admit</c> validates an entry, including its spelling, and adds the header to the <see cref="DagLog"/>.
+/// </para>
+/// Source: docs/protocol/entries.md#headers.
+/// </remarks>
 [JsonConverter(typeof(EntryConverter))]
 public sealed class Entry
 {
@@ -13,48 +33,69 @@ public sealed class Entry
 
     private Entry(Header header, Literal payload) => (Header, Payload) = (header, payload);
 
-    /// <summary>The header.</summary>
+    /// <summary>The header, with the hashes of the payload and the predecessors.</summary>
     public Header Header { get; }
 
-    /// <summary>The payload; its canonical text, in one of its spellings, hashes to the header's <see cref="Header.PayloadHash"/>.</summary>
+    /// <summary>The operation or create payload. One form of its canonical JSON hashes to <see cref="Header.PayloadHash"/>.</summary>
     public Literal Payload { get; }
 
-    /// <summary>The entry's name.</summary>
+    /// <summary>The entry's id, which is the hash of its header.</summary>
     public ContentHash Hash => Header.Hash;
 
-    /// <summary>What makes the payload's text depend on its spelling; found once, as all who judge the entry ask for it.</summary>
-    internal TextDifference Difference => _difference == Unknown ? _difference = TwoTexts.Of(Payload) : _difference;
+    /// <summary>
+    /// The reasons why the payload's canonical JSON depends on the spelling. The value is cached, because validation reads it several times.
+    /// </summary>
+    internal TextDifference Difference =>
+        _difference == Unknown ? _difference = TwoTexts.Of(Payload) : _difference;
 
-    /// <summary>A new entry on top of a position.</summary>
+    /// <summary>Creates an entry with the given predecessors.</summary>
     public static Entry Make(Literal payload, Position prevEntryHashes) => Make(payload, prevEntryHashes, Spelling.Ours);
 
-    /// <summary>The same for an object whose payloads are spelled in some way.</summary>
+    /// <summary>Creates an entry whose payload is hashed in the given form of canonical JSON.</summary>
     internal static Entry Make(Literal payload, Position prevEntryHashes, Spelling spelling) =>
         new(new Header(CanonicalJson.Hash(payload, spelling), prevEntryHashes), payload);
 
-    /// <summary>The entry without predecessors that has a name, in the spelling that gives it; null if neither does.</summary>
+    /// <summary>
+    /// Rebuilds an entry without predecessors, using the form of canonical JSON that gives the expected hash. Returns null if neither form does.
+    /// </summary>
     internal static Entry? First(Literal payload, ContentHash name) =>
-        new[] { Spelling.Ours, Spelling.Rfc8785 }.Select(spelling => Make(payload, Position.Empty, spelling)).FirstOrDefault(entry => entry.Hash == name);
+        new[] { Spelling.Ours, Spelling.Rfc8785 }
+            .Select(spelling => Make(payload, Position.Empty, spelling))
+            .FirstOrDefault(entry => entry.Hash == name);
 
-    /// <summary>Puts together what came separately. Errors: <see cref="RejectCode.HashMismatch"/>.</summary>
-    /// <remarks>Either spelling will do; whether it is the object's is found when the entry is judged.</remarks>
+    /// <summary>
+    /// Joins a header and a payload that arrived separately. Returns false with <see cref="RejectCode.HashMismatch"/> if they do not match.
+    /// </summary>
+    /// <remarks>Both forms of canonical JSON are accepted. The replica checks later that the form is right for the object.</remarks>
     public static bool TryMake(Header header, Literal payload, [NotNullWhen(true)] out Entry? entry, out Reject why) =>
         TryMake(header, payload, null, out entry, out why);
 
-    /// <summary>The same for an object whose payloads are spelled in some way; null for either. Errors: <see cref="RejectCode.OtherVersion"/>, too.</summary>
+    /// <summary>
+    /// Joins a header and a payload, and requires the given form of canonical JSON unless it is null.
+    /// It can also fail with <see cref="RejectCode.OtherVersion"/>.
+    /// </summary>
     internal static bool TryMake(Header header, Literal payload, Spelling? spelling, [NotNullWhen(true)] out Entry? entry, out Reject why)
     {
-        entry = CanonicalJson.IsHashOf(header.PayloadHash, payload) ? new(header, payload) : null;
-        why = entry is null ? new(RejectCode.HashMismatch, $"the payload of entry {header.Hash.Short} does not hash to its header's payloadHash") : default;
-        if (entry?.WhyNotSpelledBy(spelling) is not { } other) return entry is not null;
-        (entry, why) = (null, other);
-        return false;
+        entry = null;
+        if (!CanonicalJson.IsHashOf(header.PayloadHash, payload))
+        {
+            why = new(RejectCode.HashMismatch, $"the payload of entry {header.Hash.Short} does not hash to its header's payloadHash");
+            return false;
+        }
+        var joined = new Entry(header, payload);
+        if (joined.WhyNotSpelledBy(spelling) is { } wrongSpelling)
+        {
+            why = wrongSpelling;
+            return false;
+        }
+        (entry, why) = (joined, default);
+        return true;
     }
 
-    /// <summary>Whether the payload is hashed as RFC 8785 spells it, and has another hash in the former spelling.</summary>
+    /// <summary>True if the payload's hash matches only the RFC 8785 form of canonical JSON.</summary>
     internal bool IsRespelled => Difference != TextDifference.None && CanonicalJson.Hash(Payload) != Header.PayloadHash;
 
-    /// <summary>Spelling that a control character in the payload tells; null where there is none.</summary>
+    /// <summary>The form of canonical JSON that a control character in the payload reveals, or null if the payload has no such character.</summary>
     internal Spelling? ToldSpelling
     {
         get
@@ -64,11 +105,12 @@ public sealed class Entry
         }
     }
 
-    /// <summary>Why an object does not take the payload that spells as given; null if it does. Of most payloads there is one text.</summary>
-    /// <remarks>What the entry says there is another payload with the same text, which another peer may have: see <see cref="TextDifference.Order"/>.</remarks>
+    /// <summary>Returns the reason why an object that uses the given form of canonical JSON refuses the payload, or null if it accepts the payload.</summary>
+    /// <remarks>In that form, the same hash can belong to a different payload, which another peer may hold. See <see cref="TextDifference.Order"/>.</remarks>
     internal Reject? WhyNotSpelledBy(Spelling? spelling)
     {
-        if (spelling is null || Difference == TextDifference.None || CanonicalJson.IsHashOf(Header.PayloadHash, Payload, spelling)) return null;
+        if (spelling is null || Difference == TextDifference.None) return null;
+        if (CanonicalJson.IsHashOf(Header.PayloadHash, Payload, spelling)) return null;
         return spelling == Spelling.Ours
             ? new(RejectCode.HashMismatch, $"the payload of entry {Hash.Short} is spelled as in objects of other types")
             : new(RejectCode.OtherVersion, $"the payload of entry {Hash.Short} is spelled as another version of the original does");

@@ -5,10 +5,32 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types;
 
-/// <summary>One object of a replicated type, open on a log.</summary>
+/// <summary>Base class of all replicated objects (CRDTs), such as sets, records and texts. It gives a log's entries their meaning.</summary>
+/// <remarks>
+/// <para>
+/// Job: a subclass defines one data type. <see cref="Check"/> decides whether an operation is valid.
+/// <see cref="Describe"/> returns the tags under which the log indexes a valid operation. <see cref="Delta"/> reports
+/// the changes between two versions. Subclasses add views that read the data, usually by finding the latest entries with a tag.
+/// </para>
+/// <para>
+/// Inputs and outputs: the object reads its log, its payloads and other objects through <see cref="Scope"/>.
+/// It returns verdicts, tags, views and deltas. It never appends an entry, and does no I/O of its own.
+/// </para>
+/// <para>
+/// Invariant: a verdict may depend only on the operation and on the history of its predecessors. It must not depend on
+/// arrival order, time or concurrent entries. Otherwise replicas would accept different entries and never converge.
+/// </para>
+/// <para>Threading: objects are not thread-safe. Use an object on the thread that appends to its log, because reads may fill caches.</para>
+/// <para>
+/// Neighbours: an <see cref="IReplicatedType"/> creates the object, and <c>Replica</c> calls it to validate each entry.
+/// A nested object shares its parent's log, and its operations are wrapped in the parent's <c>update</c> operations.
+/// Many of the virtual methods pass such an operation on to the nested object by default.
+/// </para>
+/// Source: docs/custom-type.md.
+/// </remarks>
 public abstract class ReplicatedObject(ObjectScope scope)
 {
-    /// <summary>What the object sees of its log.</summary>
+    /// <summary>The object's access to its log, its payloads and other objects.</summary>
     public ObjectScope Scope { get; } = scope;
 
     /// <summary>The object's id.</summary>
@@ -17,128 +39,168 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <summary>The id of the object's type.</summary>
     public abstract string TypeId { get; }
 
-    /// <summary>Description of the object's type; null if it has none.</summary>
+    /// <summary>The description of the object's type, or null if the type has none.</summary>
     internal TypeDescription? Description => Scope.Types.Describe(TypeId);
 
-    /// <summary>Whether an operation is valid on top of a version.</summary>
+    /// <summary>Validates an operation whose predecessors are the given version.</summary>
     /// <remarks>
-    /// A function of the operation and of the history of <paramref name="at"/> (at = from = its predecessors); what only
-    /// the rest of the log or another object can tell is answered by <see cref="Verdict.Waiting"/>, never by a guess.
+    /// The result must depend only on the operation and the history of <paramref name="at"/>. If the decision needs entries
+    /// that have not arrived, in this log or in another object, return <see cref="Verdict.Waiting"/> instead of guessing.
     /// </remarks>
     public abstract Verdict Check(Literal payload, DagVersion at);
 
-    /// <summary>The same for a whole entry, whose header has the payload's hash already.</summary>
+    /// <summary>Validates a whole entry. Override it to use the payload hash or the predecessors in the header.</summary>
     internal virtual Verdict CheckEntry(Entry entry, DagVersion at) => Check(entry.Payload, at);
 
-    /// <summary>Whether a valid operation decides what counts of what others wrote concurrently: it is to stand on all that is known.</summary>
+    /// <summary>
+    /// Returns true if the operation can cancel other users' concurrent writes, as a revocation can. Such an operation must be based on all known heads.
+    /// </summary>
     internal virtual bool DecidesAboutOthers(Literal.Map payload)
     {
         if (payload.Text("action") == ObjectAuthority.RefAdvance) return true;
         return Within(payload, out var operation) is { } child && child.DecidesAboutOthers(operation);
     }
 
-    /// <summary>Why the author of an operation that is valid at one version has no right to it at another; null where he has.</summary>
-    /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
-    internal virtual Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) => Within(payload, out var operation)?.WhyNotAllowed(operation, at);
+    /// <summary>
+    /// Checks an otherwise valid operation against the permissions at another version. Returns the reason if its author lacks permission, or else null.
+    /// </summary>
+    /// <exception cref="MissingDependencyException">An object that this object depends on is not available.</exception>
+    internal virtual Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) =>
+        Within(payload, out var operation)?.WhyNotAllowed(operation, at);
 
-    /// <summary>The entries that an operation at a version has to stand on, beside those that it names.</summary>
+    /// <summary>Returns the entries that must be in an operation's history, in addition to the entries that its payload refers to.</summary>
     /// <remarks>
-    /// These are the entries that it overrides, and those that its author's right rests on.
-    /// They matter where a version has more tips than an entry may name: tips that are left out count as unseen.
+    /// These are the entries that the operation overwrites, and the entries that give its author permission.
+    /// They matter if a version has more heads than an entry may list, because the operation is then concurrent with the omitted heads.
     /// </remarks>
-    internal virtual IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => Within(payload, out var operation)?.StandsOn(operation, at) ?? [];
+    internal virtual IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) =>
+        Within(payload, out var operation)?.StandsOn(operation, at) ?? [];
 
-    /// <summary>What can be written at a version before an operation without a difference to what both come to, so that it joins tips for it.</summary>
-    /// <remarks>Null for nothing.</remarks>
+    /// <summary>Returns an operation that can be written before the given operation without changing the outcome, or null if there is none.</summary>
+    /// <remarks>A writer uses such operations to merge heads when a version has more heads than one entry may list.</remarks>
     internal virtual Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) =>
-        Within(payload, out var operation)?.Before(operation, at, author) is { } first ? payload.With("updatePayload", first) : null;
+        Within(payload, out var operation)?.Before(operation, at, author) is { } first
+            ? payload.With("updatePayload", first)
+            : null;
 
-    /// <summary>An operation that was made and signed at one version, signed for another.</summary>
+    /// <summary>Signs an operation again for a different version, including any nested operation inside it.</summary>
     internal virtual Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) =>
-        Within(payload, out var operation) is { } child ? payload.With("updatePayload", child.SignedAt(operation, at, author)) : payload;
+        Within(payload, out var operation) is { } child
+            ? payload.With("updatePayload", child.SignedAt(operation, at, author))
+            : payload;
 
-    // The nested object that an operation is on, and what is done there.
+    // If the payload updates a nested object, returns that object and the inner operation. Otherwise returns null.
     private ReplicatedObject? Within(Literal.Map payload, out Literal.Map operation)
     {
         operation = payload["updatePayload"] as Literal.Map ?? Literal.Map.Empty;
-        return payload.Text("action") == "update" && ContentHash.TryParse(payload.Text("elementHash"), out var id) ? Nested(id) : null;
+        if (payload.Text("action") != "update") return null;
+        return ContentHash.TryParse(payload.Text("elementHash"), out var id) ? Nested(id) : null;
     }
 
-    /// <summary>The signature that <see cref="Check"/> will check, as far as the key is known already; null for none.</summary>
-    /// <remarks>So that many can be verified at once, before the entries are judged. A type that answers none is judged as well, and slower.</remarks>
+    /// <summary>Returns the signature that <see cref="Check"/> will verify, or null if there is none or the author's key is not known yet.</summary>
+    /// <remarks>
+    /// This allows batch verification before the entries are validated. A type that returns null is still validated correctly, only more slowly.
+    /// </remarks>
     internal virtual SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => null;
 
-    /// <summary>The rule set that an operation shows its log to follow; null where it fits several.</summary>
-    /// <remarks>Asked of objects of the original's types whose rule set is only assumed. Nobody but who may decide for the object can make it answer.</remarks>
+    /// <summary>Returns the rule set that an operation reveals, or null if the operation fits several rule sets.</summary>
+    /// <remarks>
+    /// It is called for <c>hhs/*</c> objects whose rule set is only assumed. Only an author who may decide for the object can cause a non-null result.
+    /// </remarks>
     internal virtual RuleSet? RulesToldBy(Literal.Map payload, Position prevEntryHashes) =>
         Within(payload, out var operation)?.RulesToldBy(operation, prevEntryHashes);
 
-    /// <summary>Whether an operation is on what only originals of one version can share, so that the spelling of its text tells which.</summary>
-    internal virtual bool IsOfOneVersion(Literal.Map payload) => Within(payload, out var operation)?.IsOfOneVersion(operation) ?? false;
+    /// <summary>
+    /// Returns true if the operation targets an object that only one TypeScript release can share, such as an unsigned set with barrier
+    /// deletes. Its form of canonical JSON then reveals the release.
+    /// </summary>
+    internal virtual bool IsOfOneVersion(Literal.Map payload) =>
+        Within(payload, out var operation)?.IsOfOneVersion(operation) ?? false;
 
-    /// <summary>The rule set of the capability object that this one goes with, found or assumed; null where there is none here.</summary>
+    /// <summary>
+    /// The decided or assumed rule set of this object's permissions object. Null if there is no such object, or if it is not available locally.
+    /// </summary>
     internal virtual RuleSet? ObservedRules => null;
 
-    /// <summary>Ids of the root objects that this one observes; its operations are judged by versions of theirs.</summary>
+    /// <summary>
+    /// The ids of the root objects that this object depends on, such as its permissions object. Operations are validated against versions of those objects.
+    /// </summary>
     public virtual IReadOnlyList<ContentHash> References => [];
 
-    /// <summary>The index keys of the create entry: what the type says, and the references.</summary>
+    /// <summary>Returns the tags of the create entry: the type's own tags, and one tag for each id in <see cref="References"/>.</summary>
     public IEnumerable<Tag> TagsOfCreate() => DescribeCreate().Concat(References.Select(id => new Tag(ObservesKey, id)));
 
-    /// <summary>The index keys of the create entry, with the keys of this object's own level.</summary>
+    /// <summary>Returns the type's own tags for the create entry, without any nesting prefix.</summary>
     protected abstract IEnumerable<Tag> DescribeCreate();
 
-    /// <summary>The index keys of a valid operation that becomes the entry given, with the keys of this object's own level.</summary>
+    /// <summary>
+    /// Returns the tags under which the log indexes a valid operation, without any nesting prefix.
+    /// <paramref name="entry"/> is the hash of the operation's entry.
+    /// </summary>
     public abstract IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry);
 
-    /// <summary>What changed in the views between two versions of the log, in either order.</summary>
-    /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
+    /// <summary>Returns the changes from <paramref name="start"/> to <paramref name="end"/>. Either version may be the later version.</summary>
+    /// <exception cref="MissingDependencyException">An object that this object depends on is not available.</exception>
     public abstract ObjectDelta Delta(DagVersion start, DagVersion end);
 
-    /// <summary>What the object's state has at a version, read at and from it: its own collections, and those of what is nested in it.</summary>
-    /// <remarks>A function of the type and of the version's history alone. A type that does not say has none. Source: docs/protocol/states.md.</remarks>
-    /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
+    /// <summary>Returns the collections that make up the object's snapshot at a version, including those of nested objects.</summary>
+    /// <remarks>
+    /// The result must depend only on the type and the version's history. The default is a placeholder for types without snapshots.
+    /// Source: docs/protocol/states.md.
+    /// </remarks>
+    /// <exception cref="MissingDependencyException">An object that this object depends on is not available.</exception>
     internal virtual IEnumerable<StateCollection> StateAt(DagVersion at) => [StateCollection.Untold];
 
-    /// <summary>The collections that may differ from an earlier version's; null where the type does not say.</summary>
-    /// <remarks>A collection that is gone is named, and holds nothing.</remarks>
-    /// <remarks>A type that holds many nested objects leaves out those that nobody touched: to look into each costs more than what has changed.</remarks>
+    /// <summary>Returns the snapshot collections that may have changed since an earlier version, or null if the type does not track that.</summary>
+    /// <remarks>
+    /// A removed collection is returned empty. A type with many nested objects omits the unchanged objects, because visiting each would
+    /// cost more than the changes.
+    /// </remarks>
     internal virtual IEnumerable<StateCollection>? StateSince(DagVersion before, DagVersion at) => null;
 
-    /// <summary>The object nested in this one that has an id; null if there is none.</summary>
+    /// <summary>Returns the directly nested object with the given id, or null if there is none.</summary>
     internal virtual ReplicatedObject? Nested(ContentHash id) => null;
 
-    /// <summary>One of the collections of <see cref="StateAt"/>, by its name; null if there is none.</summary>
+    /// <summary>Returns the collection of <see cref="StateAt"/> with the given name, or null if there is none.</summary>
     internal StateCollection? CollectionAt(DagVersion at, string name)
     {
-        // An id can have a slash in it.
-        if (name.Length > ContentHash.TextLength && ContentHash.TryParse(name.AsSpan(0, ContentHash.TextLength), out var id) && Nested(id) is { } nested)
+        // A nested collection's name is "id/name". Split it by length, because a Base64 id can contain a slash.
+        if (name.Length > ContentHash.TextLength
+            && ContentHash.TryParse(name.AsSpan(0, ContentHash.TextLength), out var id)
+            && Nested(id) is { } nested)
+        {
             return nested.CollectionAt(at, name[(ContentHash.TextLength + 1)..])?.Under(id.ToString());
+        }
         return StateAt(at).FirstOrDefault(each => each.Name == name);
     }
 
-    /// <summary>What the object has worked out from its log, for who opens it again; null where that is as quickly made anew, or has been kept.</summary>
-    /// <param name="worthFrom">From how many entries on that were applied anew it is worth keeping.</param>
+    /// <summary>
+    /// Serializes state computed from the log, to speed up the next load. Returns null if recomputing is as fast, or if the state was already saved.
+    /// </summary>
+    /// <param name="worthFrom">The minimum number of newly applied entries that makes saving worthwhile.</param>
     internal virtual byte[]? KeepIndex(int worthFrom) => null;
 
-    /// <summary>Takes up what <see cref="KeepIndex"/> gave, if it is of this log.</summary>
+    /// <summary>Restores the state that <see cref="KeepIndex"/> returned, if it belongs to this log.</summary>
     internal virtual void TakeIndex(ReadOnlySpan<byte> kept)
     {
     }
 
-    /// <summary>Whether <see cref="StateAt"/> says what the object has.</summary>
-    /// <remarks>Of an unknown type, and of an app's own, nobody claims a state: it would say that there is nothing.</remarks>
+    /// <summary>True if the type supports snapshots, so that <see cref="StateAt"/> describes the object's data.</summary>
+    /// <remarks>False for unknown types and for an app's own types. A snapshot of such an object would wrongly state that the object is empty.</remarks>
     internal virtual bool TellsState => GetType().Assembly == typeof(ReplicatedObject).Assembly;
 
-    /// <summary>Reads a condition on this object that is written on top of a version; null and the reason if it is not one.</summary>
-    /// <remarks>A function of the condition and of the history of <paramref name="at"/>. Source: docs/protocol/types.md.</remarks>
+    /// <summary>
+    /// Parses a transaction condition on this object, written on top of a version. Returns null and the reason if the condition is invalid.
+    /// </summary>
+    /// <remarks>The result depends only on the condition and the history of <paramref name="at"/>. Source: docs/protocol/types.md.</remarks>
     public Condition? ReadCondition(Literal condition, DagVersion at, out Reject why)
     {
         why = ConditionReader<Condition>.WhyTooLong(condition) ?? default;
-        return why.Detail is null ? ConditionReader<Condition>.Read(condition, one => ReadOneCondition(one, at), Condition.Compose, out why) : null;
+        if (why.Detail is not null) return null;
+        return ConditionReader<Condition>.Read(condition, one => ReadOneCondition(one, at), Condition.Compose, out why);
     }
 
-    /// <summary>Reads a condition that is no composition; null if the object has none such.</summary>
+    /// <summary>Parses a single condition, without <c>allOf</c> or <c>anyOf</c>. Returns null if the object does not support the condition.</summary>
     public Condition? ReadOneCondition(Literal.Map condition, DagVersion at)
     {
         if (condition.Count != 1) return null;
@@ -148,34 +210,38 @@ public abstract class ReplicatedObject(ObjectScope scope)
         bool IsAdvance(Literal.Map operation) => References.Count > 0 && operation.Text("action") == ObjectAuthority.RefAdvance;
     }
 
-    /// <summary>The type's condition of a kind; null if there is none, or the argument is not one for it. A type without conditions refuses all.</summary>
-    /// <param name="kind">The kind.</param>
-    /// <param name="argument">What it says; from a peer, of bounded length.</param>
-    /// <param name="at">The version that it is written on: nothing above it may matter to whether there is such a condition.</param>
+    /// <summary>
+    /// Creates one of the type's conditions. Returns null if the kind is unknown or the argument is invalid. By default, a type has no conditions.
+    /// </summary>
+    /// <param name="kind">The condition's name, such as <c>atLeast</c>.</param>
+    /// <param name="argument">The condition's argument. It is untrusted, but its length is limited.</param>
+    /// <param name="at">The version that the condition is written on. Later entries must not affect whether the condition is valid.</param>
     protected virtual Condition? ConditionOf(string kind, Literal argument, DagVersion at) => null;
 
-    /// <summary>Why views at a version cannot be read yet, or ever; null when they can.</summary>
+    /// <summary>Returns a waiting or refusing verdict if the object cannot be read at the version, and null if it can be read.</summary>
     internal virtual Verdict? CheckReadable(DagVersion at) => null;
 
-    /// <summary>The condition on a nested object, <c>{"inside": {"object": id, kind: argument}}</c>; null if it is not made in the history.</summary>
+    /// <summary>Parses a condition on a nested object, <c>{"inside": {"object": id, kind: argument}}</c>.</summary>
     /// <param name="argument">The argument of <c>inside</c>.</param>
     /// <param name="at">The version that the condition is written on.</param>
-    /// <param name="find">The nested object with an id; null if there is none in the log.</param>
+    /// <param name="find">Returns the nested object with an id, or null if the log has no such object.</param>
+    /// <returns>Null if the condition is invalid, or if the nested object was not created in the history of <paramref name="at"/>.</returns>
     private protected Condition? ConditionInside(Literal argument, DagVersion at, Func<ContentHash, ReplicatedObject?> find)
     {
         if (argument is not Literal.Map map || !ContentHash.TryParse(map.Text("object"), out var id)) return null;
-        if (!Scope.Log.TryIndex(id, out int entry) || !Scope.Log.Includes(at, entry) || find(id) is not { } child) return null;
-        // What is done to the container itself leaves the nested object as it is.
+        bool isCreatedBefore = Scope.Log.TryIndex(id, out int entry) && Scope.Log.Includes(at, entry);
+        if (!isCreatedBefore || find(id) is not { } child) return null;
+        // The condition sees only the nested object's operations, because operations on the container do not change the nested object.
         return child.ReadOneCondition(map.Without("object"), at)?.Within(id);
     }
 
     private protected static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
 
-    /// <summary>The tag of a nested object as its parent, or the log, knows it.</summary>
-    /// <remarks>References keep their key at every level, so that a log can be asked for all of them at once.</remarks>
+    /// <summary>Adds a nested object's prefix to one of its tags, which gives the tag as the parent sees it.</summary>
+    /// <remarks>Tags for <see cref="References"/> get no prefix, so that one query finds the references of all nesting levels.</remarks>
     protected static Tag InnerTag(string childId, Tag tag) =>
         tag.Key == ObservesKey ? tag : new(ObjectScope.ChildPrefix(childId) + tag.Key, tag.Value);
 
-    /// <summary>Tag key of the ids of observed objects, at every level of nesting.</summary>
+    /// <summary>The tag key for the ids in <see cref="References"/>. It is the same at every nesting level.</summary>
     internal const string ObservesKey = "observes";
 }

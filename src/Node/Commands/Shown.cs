@@ -114,7 +114,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
     private static async Task<Shown> RegisterAsync(RegisterHandle register, Position? at)
     {
         var candidates = await register.CandidatesAsync(at);
-        var value = Conflict.ShownAmong(candidates)?.Value;
+        var value = ConflictWinner.Among(candidates)?.Value;
         bool isDisputed = Conflict.IsAmong(candidates);
         int disputed = isDisputed ? 1 : 0;
         return new(

@@ -38,6 +38,6 @@ internal static class OriginalCompatibility
         }
         return true;
 
-        static bool IsOfType(Tag tag) => tag.Key != Replica.RulesKey;
+        static bool IsOfType(Tag tag) => tag.Key != RuleSetResolver.TagKey;
     }
 }

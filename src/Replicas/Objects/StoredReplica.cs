@@ -93,7 +93,7 @@ internal static class StoredReplica
     public static string? RulesOf(ContentHash id, IJournal journal)
     {
         var keys = new TagCode.KeyPool();
-        return Replica.RulesIn(journal.ReadIndex(id).SelectMany(entry => DecodeTags(id, entry.Header, entry.Tags, keys)));
+        return RuleSetResolver.FindInTags(journal.ReadIndex(id).SelectMany(entry => DecodeTags(id, entry.Header, entry.Tags, keys)));
     }
 
     public static IReadOnlyList<Tag> DecodeTags(ContentHash id, Header header, ReadOnlyMemory<byte> bytes, TagCode.KeyPool keys) =>

@@ -145,7 +145,7 @@ internal sealed class MemberEdits
         var held = seen.Where(field => !Conflict.IsAmong(_fields.GetValueOrDefault(field, []))).ToLookup(_fields.ContainsKey);
         return
         [
-            .. held[true].Select(field => KeyValuePair.Create(field, _fields[field][Conflict.Shown].Value!)).Chunk(RecordPayloads.FieldsMax)
+            .. held[true].Select(field => KeyValuePair.Create(field, _fields[field][ConflictWinner.Index].Value!)).Chunk(RecordPayloads.FieldsMax)
                 .Select(fields => record.Condition("equals", Literal.Map.FromPairs(fields))),
             .. held[false].Select(field => record.IsAbsent(field)),
         ];

@@ -63,7 +63,7 @@ internal sealed record Disputed(string Key, string Property, string? Shown, stri
     public static IReadOnlyList<Disputed> In(IEnumerable<Conflict> conflicts, RowKind kind) => [.. from conflict in conflicts
         let field = kind == RowKind.Record ? (Key: conflict.Subject, Property: "value") : StoredItem.Of(conflict.Subject)
         where field.Key is not null
-        let shown = conflict.Candidates[Conflict.Shown]
+        let shown = conflict.Candidates[ConflictWinner.Index]
         from other in conflict.Candidates
         // With a hint, equal values conflict too: two concurrent decrements can produce the same number.
         where conflict.Hint is null ? !Equals(other.Value, shown.Value) : other.Entry != shown.Entry

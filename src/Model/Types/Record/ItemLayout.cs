@@ -22,7 +22,7 @@ internal static class ItemLayout
 
     /// <summary>The value of a property, given the writes of its field. Without any it is as the item was added; <see cref="Absent"/> for none.</summary>
     public static Literal ValueOf(Literal? added, string name, IReadOnlyList<ConflictCandidate> writes) =>
-        (Conflict.ShownAmong(writes) is { } shown ? shown.Value : (added as Literal.Map)?[name]) ?? Absent;
+        (ConflictWinner.Among(writes) is { } shown ? shown.Value : (added as Literal.Map)?[name]) ?? Absent;
 
     /// <summary>True for an item with properties, the value for one without.</summary>
     public static Literal Itself(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;

@@ -24,7 +24,7 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
         if (last.Count == 1 ? IsPart || IsExact(last[0], field) : !record.HasAmounts(field)) return null;
         if (IsPart && Log.IsOfBase(last[0])) return InSnapshot(field, last);
         var sums = SumsOf(field, last);
-        int shown = sums[Conflict.Shown].Start;
+        int shown = sums[ConflictWinner.Index].Start;
         // As for every property, a write that has seen two rivals settles their conflict.
         var open = sums.Where(sum => sum.Start == shown || !last.Any(write => Log.Precedes(sum.Start, write) && Log.Precedes(shown, write)));
         return [.. open.Select(sum => sum.AddedTo(record.CandidateOf(sum.Start, field)))];
@@ -59,7 +59,7 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
         var read = new Dictionary<int, ItemAddition?>();
         if (Continued(field, AdditionOf) is { } continued) return continued;
         var exact = IsPart ? last : Latest(field, entry => AdditionOf(entry)?.IsExact != false);
-        int start = (exact.Count > 0 ? exact : last)[Conflict.Shown];
+        int start = (exact.Count > 0 ? exact : last)[ConflictWinner.Index];
         bool hasSeenAllCounts = Since(Log.VersionOf(start), field).All(entry => AdditionOf(entry) is not null);
         var starts = hasSeenAllCounts ? [start] : Latest(field, entry => AdditionOf(entry) is null).TakeLast(RivalsMax);
         Sum[] sums = [.. starts.Select(write => Since(Log.VersionOf(write), field).Aggregate(new Sum(write), Add))];
@@ -95,7 +95,7 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
     // Without the history, one of the totals is shown. Additions are no rivals.
     private ConflictCandidate[] InSnapshot(string field, IReadOnlyList<int> last)
     {
-        int shown = last[Conflict.Shown];
+        int shown = last[ConflictWinner.Index];
         return Read(field, record.AdditionIn(shown, field) is null ? last.Where(entry => record.AdditionIn(entry, field) is null) : [shown]);
     }
 

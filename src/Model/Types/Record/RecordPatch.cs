@@ -88,7 +88,7 @@ internal sealed class RecordPatch
 
     private IEnumerable<int> Changed(string key) => _patch.Changed(_record.Scope, _record.Authority, key);
 
-    private ConflictCandidate? ShownIn(Sight sight, string field) => Conflict.ShownAmong(_record.CandidatesIn(sight, field));
+    private ConflictCandidate? ShownIn(Sight sight, string field) => ConflictWinner.Among(_record.CandidatesIn(sight, field));
 
     private static bool AreSame(ConflictCandidate? one, ConflictCandidate? other) => one?.Child == other?.Child && Equals(one?.Value, other?.Value);
 }

@@ -17,10 +17,10 @@ namespace Hhs.Model.Types.Record;
 
     /// <summary>The same with their candidates.</summary>
     internal IEnumerable<KeyValuePair<string, IReadOnlyList<ConflictCandidate>>> Held() =>
-        _fields.Select(field => KeyValuePair.Create(field.Key, field.Value.Candidates)).Where(field => Conflict.ShownAmong(field.Value)?.Value is not null);
+        _fields.Select(field => KeyValuePair.Create(field.Key, field.Value.Candidates)).Where(field => ConflictWinner.Among(field.Value)?.Value is not null);
 
     /// <summary>The literal that a field holds; null if it holds none.</summary>
-    public Literal? Value(string field) => Conflict.ShownAmong(Candidates(field))?.Value;
+    public Literal? Value(string field) => ConflictWinner.Among(Candidates(field))?.Value;
 
     /// <summary>The writes and removals of a field that no other supersedes, in ascending order of their ids; the last one wins.</summary>
     public IReadOnlyList<ConflictCandidate> Candidates(string field) => _fields.GetValueOrDefault(field, CandidateList.Empty).Candidates;

@@ -79,7 +79,7 @@ public sealed class RecordView
     private ConflictCandidate? Winner(string field)
     {
         if (Entries(field) is not { Count: > 0 } last) return null;
-        return Numbers.Candidates(field, last) is { } sums ? Conflict.ShownAmong(sums) : _record.CandidateOf(last[Conflict.Shown], field);
+        return Numbers.Candidates(field, last) is { } sums ? ConflictWinner.Among(sums) : _record.CandidateOf(last[ConflictWinner.Index], field);
     }
 }
 

@@ -13,7 +13,7 @@ internal static class RegisterPatch
         ConflictCandidate? ShownIn(Sight sight)
         {
             var writes = sight.Latest(register.Scope.Tag(ReplicatedRegister.WriteTag.Key, ReplicatedRegister.WriteTag.Value));
-            return writes.Count == 0 ? null : register.CandidateOf(writes[Conflict.Shown]);
+            return writes.Count == 0 ? null : register.CandidateOf(writes[ConflictWinner.Index]);
         }
     }
 }

@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Register;
 public sealed record RegisterView(IReadOnlyList<ConflictCandidate> Candidates)
 {
     /// <summary>The value of the candidate with the highest hash; null if nobody wrote or it clears.</summary>
-    public Literal? Value => Conflict.ShownAmong(Candidates)?.Value;
+    public Literal? Value => ConflictWinner.Among(Candidates)?.Value;
 }
 
 /// <summary>Difference of a register between two versions.</summary>

@@ -10,10 +10,11 @@ namespace Hhs.Model.Types.Sequence;
 /// Brought up to date when a view is asked for; the facts (tree, deletes, moves) hold for every version, and only what is
 /// shown differs. Admission never needs it.
 /// </remarks>
-internal sealed partial class RunState
+internal sealed class RunState
 {
     private readonly ReplicatedRuns _runs;
     private readonly DagLog _log;
+    private readonly DeleteIndex _deleteIndex;
     private IntList _deleteEntry, _deleteEnd;   // of each delete: its entry, ascending, and where its ranges end in the pool
     private IntList _ranges;                    // from and to of each range, by places
     private readonly Dictionary<int, int> _elementOf = [];   // of each move's spot
@@ -25,6 +26,7 @@ internal sealed partial class RunState
     {
         (_runs, _log) = (runs, runs.Scope.Log);
         Tree = new(_log);
+        _deleteIndex = new(Tree);
     }
 
     /// <summary>All places, in order; shown are those at <see cref="Applied"/>.</summary>
@@ -56,22 +58,6 @@ internal sealed partial class RunState
     /// <summary>Whether other operations may count at a later version than at an earlier one.</summary>
     public bool HasOtherAuthority(DagVersion before, DagVersion after) =>
         _runs.AuthorityFilters().Any(filter => _log.EntriesBetween(before, after, filter).Count > 0);
-
-    // Authority has changed: what is shown at the frontier, from the facts.
-    private void Reshow(Func<int, bool>? counts)
-    {
-        _shownSpot.Clear();
-        var shown = ShownAt(Applied, counts);
-        int count = Tree.Count;
-        for (int from = 0, to; from < count; from = to)
-        {
-            for (to = from + 1; to < count && shown[to] == shown[from]; to++) { }
-            Tree.Order.SetShown(from, to, shown[from]);
-        }
-        _gone.SetAll(false);
-        MarkGone(Applied, counts, _gone);
-        foreach (int element in _spotsOf.Keys) _shownSpot[element] = SpotOf(element, Applied, counts);
-    }
 
     /// <summary>Which places are shown at a version.</summary>
     public BitArray ShownAt(DagVersion at, Func<int, bool>? counts)
@@ -140,17 +126,33 @@ internal sealed partial class RunState
         return places;
     }
 
-    private void TouchAll(int element, SortedSet<int> places)
+    /// <summary>The entry that made a place.</summary>
+    public int EntryOf(int place) => Tree.EntryOfRun(Tree.RunOf(place));
+
+    /// <summary>The elements that entries insert, move or delete, each once. Many small entries can name the same long range.</summary>
+    public IEnumerable<int> ElementsOf(IEnumerable<int> entries)
     {
-        places.Add(element);
-        if (_spotsOf.TryGetValue(element, out var spots)) places.UnionWith(spots);
+        var named = new RangeSet();
+        foreach (var (from, to) in entries.SelectMany(RangesNamedBy).SelectMany(range => named.Add(range.From, range.To)))
+        {
+            for (int element = from; element < to; element++) yield return element;
+        }
     }
 
-    private ReadOnlySpan<int> RangesOf(int deletion)
+    /// <summary>The delete of an element that came here first; 0 if there is none.</summary>
+    public int FirstDeleteOf(int element) => UpdatedDeleteIndex().FirstDeleteOf(element);
+
+    /// <summary>The place at which a version shows an element; -1 if it does not.</summary>
+    public int SpotIn(Sight sight, int element)
     {
-        int start = deletion == 0 ? 0 : _deleteEnd[deletion - 1];
-        return _ranges.Slice(start, _deleteEnd[deletion] - start);
+        if (!sight.Has(EntryOf(element)) || UpdatedDeleteIndex().IsDeletedIn(sight, element)) return -1;
+        if (!_spotsOf.ContainsKey(element)) return element;
+        var moves = Moves(element, sight.At, sight.Counts);
+        return moves.Count > 0 && Tree.TryRun(moves[ConflictWinner.Index], out int run) ? Tree.FirstOfRun(run) : element;
     }
+
+    /// <summary>Whether a place is shown at every version that has it.</summary>
+    public bool IsUntouched(int place) => FirstDeleteOf(place) == 0 && !_elementOf.ContainsKey(place) && !_spotsOf.ContainsKey(place);
 
     /// <summary>Writes all down for <see cref="TryTake"/>; to be called where every entry counts.</summary>
     public void WriteTo(JsonBuffer to)
@@ -193,6 +195,46 @@ internal sealed partial class RunState
         Grow();
         for (int i = 0; i < ranges.Length; i += 2) Set(_gone, ranges[i], ranges[i + 1]);
         return true;
+    }
+
+    // Authority has changed: what is shown at the frontier, from the facts.
+    private void Reshow(Func<int, bool>? counts)
+    {
+        _shownSpot.Clear();
+        var shown = ShownAt(Applied, counts);
+        int count = Tree.Count;
+        for (int from = 0, to; from < count; from = to)
+        {
+            for (to = from + 1; to < count && shown[to] == shown[from]; to++) { }
+            Tree.Order.SetShown(from, to, shown[from]);
+        }
+        _gone.SetAll(false);
+        MarkGone(Applied, counts, _gone);
+        foreach (int element in _spotsOf.Keys) _shownSpot[element] = SpotOf(element, Applied, counts);
+    }
+
+    private void TouchAll(int element, SortedSet<int> places)
+    {
+        places.Add(element);
+        if (_spotsOf.TryGetValue(element, out var spots)) places.UnionWith(spots);
+    }
+
+    private ReadOnlySpan<int> RangesOf(int deletion)
+    {
+        int start = deletion == 0 ? 0 : _deleteEnd[deletion - 1];
+        return _ranges.Slice(start, _deleteEnd[deletion] - start);
+    }
+
+    private IEnumerable<(int From, int To)> RangesNamedBy(int entry)
+    {
+        if (TryMade(entry, out int first, out int length, out _)) return [(ElementAt(first), ElementAt(first) + length)];
+        return RangesOf(_deleteEntry.CountBelow(entry)).ToArray().Chunk(2).Select(range => (range[0], range[1]));
+    }
+
+    private DeleteIndex UpdatedDeleteIndex()
+    {
+        for (int next = _deleteIndex.Count; next < _deleteEntry.Count; next++) _deleteIndex.Add(_deleteEntry[next], RangesOf(next));
+        return _deleteIndex;
     }
 
     private void Apply(int entry, Func<int, bool>? counts, HashSet<int> touched)

@@ -123,7 +123,7 @@ internal static class ConflictCommands
     {
         foreach (var (i, each) in conflict.Candidates.Index())
         {
-            string choice = i == Conflict.Shown.GetOffset(conflict.Candidates.Count) ? $"{i + 1} (shown)" : $"{i + 1}";
+            string choice = i == ConflictWinner.Index.GetOffset(conflict.Candidates.Count) ? $"{i + 1} (shown)" : $"{i + 1}";
             yield return [Report.Visible(Subject(conflict)), choice, ShownCandidate.Text(each), each.Author ?? "", each.Entry.ToString()];
         }
     }

@@ -36,7 +36,7 @@ public static class RecordMessages
         internal static IReadOnlyList<RecordField> Among(IEnumerable<string> names, RecordView view) =>
         [
             .. names.Select(field => FieldOf(field, view))
-                .Where(field => Conflict.ShownAmong(field.Candidates) is { Value: not null } or { Child: not null })
+                .Where(field => ConflictWinner.Among(field.Candidates) is { Value: not null } or { Child: not null })
                 .OrderBy(field => field.Name, StringComparer.Ordinal),
         ];
 
@@ -69,5 +69,5 @@ public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> C
     internal bool HasEqualChanges { get; init; }
 
     /// <summary>The winner among the concurrent writes, whose value the field shows.</summary>
-    internal ConflictCandidate Shown => Candidates[Conflict.Shown];
+    internal ConflictCandidate Shown => Candidates[ConflictWinner.Index];
 }

@@ -163,7 +163,7 @@ public sealed class CounterOracleTests
         private static void SellAsReleased(Device shop, HashSet<Write> known)
         {
             var (added, last) = shop.Look((record, at) =>
-                (record.View(at).Value("pen/")!, Conflict.ShownAmong(record.View(at).Candidates("pen/Stock"))?.Value));
+                (record.View(at).Value("pen/")!, ConflictWinner.Among(record.View(at).Candidates("pen/Stock"))?.Value));
             decimal number = Number(last ?? 10) - 1;
             known.Add(new(shop.Write(new RecordMessages.Set(("pen/", added), ("pen/Stock", ItemNumber.ToLiteral(number))))[^1], isCount: true, number, known));
         }
