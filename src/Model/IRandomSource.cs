@@ -1,8 +1,8 @@
 namespace Hhs.Model;
 
-/// <summary>Source of randomness for Model and Protocols; injected, so that a test can replay it.</summary>
+/// <summary>A source of random bytes. It is injected, so that tests can repeat a run exactly.</summary>
 public interface IRandomSource
 {
-    /// <summary>Fills the whole span with bytes that, outside tests, nobody can predict.</summary>
+    /// <summary>Fills the span with random bytes. Outside tests, the bytes must be cryptographically secure.</summary>
     void Fill(Span<byte> bytes);
 }

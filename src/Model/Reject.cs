@@ -1,16 +1,20 @@
 namespace Hhs.Model;
 
-/// <summary>A refusal as a value: a peer's mistake never becomes an exception.</summary>
-/// <param name="Code">What kind of fault it is.</param>
-/// <param name="Detail">One sentence for a log; never holds secrets, may quote at most a short piece of the input.</param>
+/// <summary>The reason why input was refused. It is a return value, so that a peer's bad input never causes an exception.</summary>
+/// <param name="Code">The kind of error.</param>
+/// <param name="Detail">One sentence for the log. It never contains secrets, and quotes at most a short excerpt of the input.</param>
 public readonly record struct Reject(RejectCode Code, string Detail)
 {
-    /// <summary>The refusal of a caller's mistake, without the name of the parameter: who reads it knows none.</summary>
+    /// <summary>
+    /// Converts an exception that a caller's mistake caused into a refusal. The parameter name is removed, because it means nothing to the message's reader.
+    /// </summary>
     public static Reject Of(Exception mistake) => new(RejectCode.InvalidOperation,
         mistake is ArgumentException { ParamName: { } name }
             ? mistake.Message.Replace($" (Parameter '{name}')", "", StringComparison.Ordinal) : mistake.Message);
 
-    /// <summary>What of a peer's text may be quoted in a detail: its first 64 UTF-16 units, and dots where more follows.</summary>
+    /// <summary>
+    /// Shortens untrusted text for an error message. Returns at most its first 64 UTF-16 code units, followed by "..." if the text was cut.
+    /// </summary>
     public static string Excerpt(string text)
     {
         if (text.Length <= ExcerptUnitsMax) return text;
@@ -18,7 +22,7 @@ public readonly record struct Reject(RejectCode Code, string Detail)
         return text[..end] + "...";
     }
 
-    /// <summary>The end of a method that tries something and refuses: gives the reason, and answers false.</summary>
+    /// <summary>Sets <paramref name="why"/> and returns false, so that a <c>Try</c> method can fail in one statement.</summary>
     internal static bool Refuse(RejectCode code, string detail, out Reject why)
     {
         why = new(code, detail);

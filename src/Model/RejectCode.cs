@@ -3,34 +3,34 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model;
 
-/// <summary>Reasons for refusing something that a peer or a journal supplied.</summary>
+/// <summary>The reasons for refusing data that came from a peer or a store.</summary>
 [JsonConverter(typeof(NamedEnumConverter<RejectCode>))]
 public enum RejectCode
 {
-    /// <summary>Not decodable as what it claims to be: bad JSON, bad Base64, a short field.</summary>
+    /// <summary>The data cannot be decoded, for example because of invalid JSON, invalid Base64 or a truncated field.</summary>
     Malformed,
-    /// <summary>Decodable, but larger, deeper or longer than <see cref="Limits"/> allows.</summary>
+    /// <summary>The data is larger, deeper or longer than <see cref="Limits"/> allows.</summary>
     OverLimit,
-    /// <summary>The bytes do not hash to the name they came under.</summary>
+    /// <summary>The data does not match the hash that identifies it.</summary>
     HashMismatch,
-    /// <summary>A signature does not verify under the key it names.</summary>
+    /// <summary>A signature does not match the key of its stated author.</summary>
     BadSignature,
-    /// <summary>A ciphertext or its tag does not open.</summary>
+    /// <summary>A ciphertext cannot be decrypted, or its authentication tag is wrong.</summary>
     BadCiphertext,
-    /// <summary>Well formed, but against the rules of the object's type at its position.</summary>
+    /// <summary>The operation is well formed, but the object's type does not allow it at that point in the history.</summary>
     InvalidOperation,
-    /// <summary>Names an algorithm, suite or type that we do not know.</summary>
+    /// <summary>The data names an unknown algorithm, signature suite or type.</summary>
     Unsupported,
-    /// <summary>A message that the protocol does not allow in the present state.</summary>
+    /// <summary>The protocol does not allow this message in the current state.</summary>
     UnexpectedMessage,
-    /// <summary>The other side is not the peer that was asked for.</summary>
+    /// <summary>The remote peer does not have the expected identity.</summary>
     UnexpectedRemote,
-    /// <summary>No answer came in time.</summary>
+    /// <summary>No response arrived in time.</summary>
     TimedOut,
-    /// <summary>The other side declined: no such topic here, no room, or not allowed.</summary>
+    /// <summary>The remote peer declined, because it lacks the object, has no capacity, or does not allow the request.</summary>
     Declined,
-    /// <summary>The store cannot take it: it is full, cannot be written, or has failed.</summary>
+    /// <summary>The data could not be stored, because the store is full, is read-only, or has failed.</summary>
     NotStored,
-    /// <summary>Valid by another version of the original than the one that the object follows here: no fault of its sender.</summary>
+    /// <summary>The entry follows the rules of a different TypeScript version than the local object does. The sender is not at fault.</summary>
     OtherVersion,
 }

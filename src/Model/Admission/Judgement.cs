@@ -1,19 +1,19 @@
 namespace Hhs.Model.Types;
 
-/// <summary>The fates of a received entry. <see cref="Waiting"/> is not a fault of the sender.</summary>
+/// <summary>The result of offering an entry to a replica. <see cref="Waiting"/> does not mean that the sender did anything wrong.</summary>
 public abstract record Judgement
 {
-    private Judgement() { }   // closed: nobody outside adds a fate
+    private Judgement() { }   // The constructor is private, so that the nested records are the only cases.
 
-    /// <summary>Appended to the log as entry number <paramref name="Number"/>, with index keys.</summary>
+    /// <summary>The entry is valid, and was appended to the log with the given number and tags.</summary>
     public sealed record Admitted(int Number, IReadOnlyList<Tag> Tags) : Judgement;
 
-    /// <summary>In the log already.</summary>
+    /// <summary>The entry is already in the log.</summary>
     public sealed record Known : Judgement;
 
-    /// <summary>Never to be admitted, and nothing that builds on it either.</summary>
+    /// <summary>The entry is permanently invalid. Entries that are based on it can never be admitted either.</summary>
     public sealed record Refused(Reject Why) : Judgement;
 
-    /// <summary>Not to be judged before all of these are here: entries of the own log, or growth of other objects.</summary>
+    /// <summary>The entry cannot be validated until all listed dependencies have arrived. They are entries of the same object or of other objects.</summary>
     public sealed record Waiting(IReadOnlyCollection<Dependency> On) : Judgement;
 }

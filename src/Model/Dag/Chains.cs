@@ -1,16 +1,16 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Chain decomposition of a growing graph: each chain is totally ordered, each entry is in one.</summary>
+/// <summary>Splits a growing graph into chains, in which each entry is an ancestor of the next. Every entry is in exactly one chain.</summary>
 /// <remarks>
-/// An entry joins the chain of a predecessor that is still its chain's end. Failing that it joins any chain whose end lies
-/// in its history (then the chain's previous entry is an ancestor, not a predecessor), so that the number of chains keeps
-/// near the number of writers at work at one time, not the number of forks there ever were. Only then it starts a chain.
-/// The choice is greedy and affects cost only, never a result.
+/// A new entry extends the chain of a predecessor, if that predecessor is still the last entry of its chain. Otherwise the entry reuses
+/// a chain whose last entry is an ancestor. Only if no such chain is found does the entry start a new chain.
+/// Reuse keeps the number of chains close to the number of simultaneous writers, instead of growing with every fork.
+/// The choice is greedy. It affects only performance, never a result.
 /// </remarks>
 internal sealed class Chains
 {
     private Chain[] _chains = new Chain[4];
-    private readonly List<int> _idle = [];   // chains whose end was merged into another chain: the likely ones to reuse
+    private readonly List<int> _idle = [];   // Chains whose last entry was merged into another chain. They are the candidates for reuse.
 
     private struct Chain
     {
@@ -19,19 +19,20 @@ internal sealed class Chains
         public bool Idle;
     }
 
-    /// <summary>Number of chains.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Number of entries in a chain.</summary>
+    /// <summary>Returns the number of entries in the chain.</summary>
     public int LengthOf(int chain) => _chains[chain].Entries.Count;
 
-    /// <summary>The entry at a position of a chain.</summary>
+    /// <summary>Returns the number of the entry at a position in the chain.</summary>
     public int EntryAt(int chain, int position) => _chains[chain].Entries[position];
 
-    /// <summary>The positions in a chain whose entry has not exactly one predecessor, namely the chain's previous entry.</summary>
+    /// <summary>
+    /// Returns the positions of the chain's junctions. A junction is any entry whose predecessors are not exactly the chain's previous entry.
+    /// </summary>
     public ref readonly IntList JunctionsOf(int chain) => ref _chains[chain].Junctions;
 
-    /// <summary>A chain that the next entry, whose predecessors do not include its end, may join; else a new one.</summary>
+    /// <summary>Returns an idle chain that lies completely within the given history, or else a new chain.</summary>
     public int Choose(HistoryClock history)
     {
         int last = Math.Max(0, _idle.Count - IdleTried);
@@ -47,7 +48,7 @@ internal sealed class Chains
         return Count++;
     }
 
-    /// <summary>Appends an entry to a chain; answers its position.</summary>
+    /// <summary>Appends an entry to a chain, and returns the entry's position in the chain.</summary>
     public int Append(int chain, int entry, bool isJunction)
     {
         ref var to = ref _chains[chain];
@@ -56,16 +57,16 @@ internal sealed class Chains
         return to.Entries.Count - 1;
     }
 
-    /// <summary>Appends so many entries that follow one another, of which each builds on the one before alone.</summary>
+    /// <summary>Appends consecutively numbered entries, each of which has the previous entry as its only predecessor.</summary>
     public void AppendRun(int chain, int first, int count) => _chains[chain].Entries.AddRun(first, 1, count);
 
-    /// <summary>Notes that a chain's end was merged into another chain.</summary>
+    /// <summary>Marks a chain as reusable, because its last entry was merged into another chain.</summary>
     public void MarkIdle(int chain)
     {
         if (_chains[chain].Idle) return;
         if (_idle.Count == IdleKept)
         {
-            // The oldest half is the least likely to fit a new entry.
+            // Drop the oldest half, which is the least likely to be reused.
             for (int i = 0; i < IdleKept / 2; i++) _chains[_idle[i]].Idle = false;
             _idle.RemoveRange(0, IdleKept / 2);
         }

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>A clock for each entry of a log. Most entries share that of the one before, so a number each will do.</summary>
+/// <summary>The vector clock of each entry in a log. Most entries share the previous entry's clock, so each entry stores only an index.</summary>
 internal sealed class Clocks
 {
     private readonly List<HistoryClock> _distinct = [];
@@ -8,16 +8,16 @@ internal sealed class Clocks
 
     public HistoryClock this[int entry] => _distinct[_of[entry]];
 
-    /// <summary>Adds the next entry's.</summary>
+    /// <summary>Adds a new clock for the next entry.</summary>
     public void Add(HistoryClock clock)
     {
         _of.Add(_distinct.Count);
         _distinct.Add(clock);
     }
 
-    /// <summary>The next entry's is that of an earlier one.</summary>
+    /// <summary>Makes the next entry share the clock of the given earlier entry.</summary>
     public void AddThatOf(int entry) => _of.Add(_of[entry]);
 
-    /// <summary>So are those of so many entries.</summary>
+    /// <summary>Makes the next <paramref name="count"/> entries share the clock of the given earlier entry.</summary>
     public void AddThatOf(int entry, int count) => _of.AddRun(_of[entry], 0, count);
 }

@@ -1,23 +1,21 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Covers and concurrent covers: the highest entries in a history that pass a filter and a predicate.</summary>
+/// <summary>Finds a cover: the latest entries in a history that match a tag filter and a predicate.</summary>
 /// <remarks>
-/// The spec defines a cover by a walk: back from the version, along every path, stopping at the first entry that passes;
-/// the cover is the minimal cover of the stops. That is the set of *maximal passing entries* of the history:
+/// The specification defines a cover by a walk. The walk goes back from the version along every path, and stops at the first matching entry.
+/// The cover is the set of stops, minus those that are ancestors of other stops. This equals the set of maximal matching entries:
 /// <list type="bullet">
-/// <item>A maximal passing entry m is a stop: on a path from a tip down to m all entries before m are above m, so none of
-/// them passes, and the walk gets to m. No stop is above m, for stops pass; so m is in the minimal cover of the stops.</item>
-/// <item>A stop s that is not maximal has a maximal passing entry above it, which is a stop too; so s is not in the minimal
-/// cover.</item>
+/// <item>A maximal matching entry m is a stop, because no entry between a head and m matches. For the same reason no stop is a descendant of m.</item>
+/// <item>A stop that is not maximal has a maximal matching descendant. That descendant is a stop too, so the first stop is left out.</item>
 /// </list>
-/// A concurrent cover is the same with "is not excluded" as a part of passing. So the search goes through the passing
-/// entries chain by chain, all chains together in descending order of numbers: whatever is above an entry is met before
-/// it, and an entry found, or found below one, ends its chain, whose rest lies below it.
+/// A concurrent cover also requires matching entries to be concurrent with a second version.
+/// The search visits the candidates of all chains in descending order of entry number, so it sees descendants before their ancestors.
+/// When an entry matches, or is an ancestor of a match, the rest of its chain is skipped, because that rest consists of ancestors.
 /// </remarks>
 internal readonly ref struct CoverQuery
 {
     private readonly DagLog _log;
-    private readonly Postings[] _terms;   // the rarest leads, the others are asked about each of its entries
+    private readonly Postings[] _terms;   // The search iterates over the shortest posting list, and looks up each candidate in the others.
     private readonly DagVersion _concurrentTo;
     private readonly bool _besideATip;
 
@@ -30,7 +28,7 @@ internal readonly ref struct CoverQuery
         if (!log.TryFind(filter, out var terms)) return [];
         if (terms is [{ ChainCount: 1 } only] && concurrentTo.Tips.Length == 0)
         {
-            // Most tags are on one entry, or on one after the other: the last that passes is above all others.
+            // Fast path: most tags occur in only one chain, where the last matching entry is a descendant of all other matches.
             int chain = only.Chain(0);
             for (int at = only.CountBelow(0, from.Clock.Get(chain)) - 1; at >= 0; at--)
             {
@@ -98,8 +96,8 @@ internal readonly ref struct CoverQuery
         return cursors;
     }
 
-    // What is at or below a tip of `concurrentTo` is a lower part of a chain, cut off by Low; what is above some tip, or above
-    // all of them, is an upper part, which the cursor must start below.
+    // Narrows the cursor to the entries that are concurrent with _concurrentTo. That version's history is a prefix of the chain,
+    // which Low already excludes. Its descendants are a suffix of the chain, which a binary search finds.
     private void AddConcurrent(List<Cursor> cursors, Cursor cursor)
     {
         int low = cursor.Low, end = cursor.At + 1;
@@ -117,6 +115,8 @@ internal readonly ref struct CoverQuery
     private int EntryAt(Cursor cursor) =>
         _log.ChainsOfGraph.EntryAt(cursor.Chain, _terms.Length > 0 ? _terms[0].Position(cursor.Nth, cursor.At) : cursor.At);
 
-    /// <summary>A place among the candidates in one chain: the leading term's n-th posting list or, without a term, the chain itself.</summary>
+    /// <summary>
+    /// The search position among one chain's candidates. These are the first term's postings in its n-th chain, or the whole chain if there is no term.
+    /// </summary>
     private readonly record struct Cursor(int Chain, int Nth, int Low, int At);
 }

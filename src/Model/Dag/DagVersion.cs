@@ -3,10 +3,11 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>A position resolved against one log: its entries by number, and the history below them.</summary>
+/// <summary>A version of an object in one log: its head entries (tips) by number, and all their ancestors.</summary>
 /// <remarks>
-/// Shape: distinct tips in ascending order, not necessarily minimal; none for the version before the first entry. Valid for
-/// the log that made it, for ever, since a log only grows. Made by <see cref="DagLog"/>. Source: docs/protocol/entries.md#versions.
+/// A <see cref="DagLog"/> creates versions. A version is valid only for that log, and stays valid because a log only grows.
+/// Use a <see cref="Position"/> to store or send a version. The tips are distinct and ascending, and a tip may be an ancestor of another tip.
+/// Source: docs/protocol/entries.md#versions.
 /// </remarks>
 [JsonConverter(typeof(DagVersionConverter))]
 public sealed class DagVersion
@@ -18,12 +19,12 @@ public sealed class DagVersion
     /// <summary>The version before the first entry.</summary>
     public static readonly DagVersion Empty = new([], HistoryClock.Empty);
 
-    /// <summary>The version's own entries, ascending.</summary>
+    /// <summary>The numbers of the version's head entries, in ascending order.</summary>
     public ReadOnlySpan<int> Tips => _tips;
 
-    /// <summary>The tips' names, once somebody has asked for them.</summary>
+    /// <summary>The cached hashes of the tips, or null until they are first requested.</summary>
     internal Position? Names { get; set; }
 
-    /// <summary>What the version's history contains.</summary>
+    /// <summary>The vector clock that says which entries are in the version's history.</summary>
     public HistoryClock Clock { get; }
 }

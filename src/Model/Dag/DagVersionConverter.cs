@@ -3,14 +3,16 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>Guard that keeps versions out of JSON: their numbers mean something to one log alone. A <see cref="Position"/> says the same everywhere.</summary>
+/// <summary>
+/// Prevents serializing a <see cref="DagVersion"/>, whose entry numbers are valid for only one log. Serialize a <see cref="Position"/> instead.
+/// </summary>
 [EditorBrowsable(Never)] public sealed class DagVersionConverter : JsonConverter<DagVersion>
 {
-    /// <summary>Never reads.</summary>
+    /// <summary>Always throws, because a version cannot be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override DagVersion Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => throw new NotSupportedException(Why);
 
-    /// <summary>Never writes.</summary>
+    /// <summary>Always throws, because a version cannot be written to JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override void Write(Utf8JsonWriter writer, DagVersion value, JsonSerializerOptions options) => throw new NotSupportedException(Why);
 

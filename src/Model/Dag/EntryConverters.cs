@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>A position as the list of its entries.</summary>
+/// <summary>Converts a <see cref="Position"/> to and from a JSON array of entry hashes.</summary>
 [EditorBrowsable(Never)] public sealed class PositionConverter : FormConverter<Position>
 {
     /// <inheritdoc/>
@@ -16,7 +16,7 @@ namespace Hhs.Model.Json.Converters;
     internal static Position Read(Literal.Array list) => Position.Of([.. list.Items.ToArray().Select(FieldNames.HashOf)]);
 }
 
-/// <summary>A header as an object of payload hash, predecessors and its own hash, which is checked when it is read.</summary>
+/// <summary>Converts a <see cref="Header"/> to and from a JSON object. Reading verifies the header's hash.</summary>
 [EditorBrowsable(Never)] public sealed class HeaderConverter : FormConverter<Header>
 {
     /// <inheritdoc/>
@@ -38,7 +38,7 @@ namespace Hhs.Model.Json.Converters;
     }
 }
 
-/// <summary>An entry as an object of its header and payload, which have to belong together when it is read.</summary>
+/// <summary>Converts an <see cref="Entry"/> to and from a JSON object. Reading verifies that the payload matches the header.</summary>
 [EditorBrowsable(Never)] public sealed class EntryConverter : FormConverter<Entry>
 {
     /// <inheritdoc/>

@@ -1,10 +1,12 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Fork of two versions: where they part.</summary>
-/// <remarks>Lists hold entry numbers in ordinal order of the hashes. Equal versions have empty forks. Source: docs/protocol/entries.md#versions.</remarks>
-/// <param name="CommonFrontier">Minimal cover of the common history.</param>
-/// <param name="Common">Predecessors in the common history of the entries of both forks.</param>
-/// <param name="ForkA">Entries of A's history only, without predecessors or with one in the common history.</param>
-/// <param name="ForkB">Entries of B's history only, without predecessors or with one in the common history.</param>
+/// <summary>Describes where the histories of two versions, A and B, diverge.</summary>
+/// <remarks>
+/// The lists hold entry numbers, sorted by the entries' hashes. For equal versions, both forks are empty. Source: docs/protocol/entries.md#versions.
+/// </remarks>
+/// <param name="CommonFrontier">The heads of the history that both versions share.</param>
+/// <param name="Common">The shared entries that are direct predecessors of entries in <paramref name="ForkA"/> or <paramref name="ForkB"/>.</param>
+/// <param name="ForkA">The entries where A's branch starts. They are only in A's history, and have a shared predecessor or no predecessor.</param>
+/// <param name="ForkB">The entries where B's branch starts. They are only in B's history, and have a shared predecessor or no predecessor.</param>
 public sealed record ForkPosition(
     DagVersion CommonFrontier, IReadOnlyList<int> Common, IReadOnlyList<int> ForkA, IReadOnlyList<int> ForkB);

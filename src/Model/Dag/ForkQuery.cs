@@ -1,12 +1,11 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Search for the fork of two versions, which looks only at where their clocks differ.</summary>
+/// <summary>Computes the <see cref="ForkPosition"/> of two versions. It visits only the chains in which their clocks differ.</summary>
 /// <remarks>
-/// An entry of one side only belongs to the fork if it has no predecessor or one in the common history. In a chain, the
-/// side's own entries are a range above the common ones. Within the range an entry whose one predecessor is the chain's
-/// previous entry does not qualify, except the first of the range: so the first and the *junctions* (all other kinds of
-/// entry) are all that need a look. Cost: chains that differ, and junctions in the ranges.
-/// <see cref="ForkPosition"/> defines the result.
+/// An entry that only one version has belongs to the fork if it has no predecessor, or a predecessor in the shared history.
+/// Within a chain, such unshared entries form one range after the shared entries. An entry whose only predecessor is the chain's
+/// previous entry can qualify only if it is the first of that range. So the query checks the first entry and the junctions (all other entries).
+/// The cost is proportional to the number of differing chains plus the junctions in their ranges.
 /// </remarks>
 internal static class ForkQuery
 {
@@ -57,8 +56,8 @@ internal static class ForkQuery
         return fork;
     }
 
-    // A maximal entry of the common history is a tip of A, or all its successors in A's history are A's only, so it is one
-    // of the common predecessors of A's fork. One side's candidates are enough.
+    // A head of the shared history is either a tip of A, or all its successors in A's history are unshared. In the second case,
+    // it is a shared predecessor of A's fork. So the candidates from A's side are enough.
     private static DagVersion Frontier(DagLog log, DagVersion a, DagVersion b, HashSet<int> commonOfA)
     {
         var candidates = new SortedSet<int>(commonOfA);

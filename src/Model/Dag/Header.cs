@@ -5,12 +5,12 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Header of an entry: its payload's hash and its predecessors, which name it.</summary>
-/// <remarks>Shape: exactly two fields, <c>payloadHash</c> and <c>prevEntryHashes</c>. Source: docs/protocol/entries.md#headers.</remarks>
+/// <summary>The header of an entry: the payload's hash and the predecessors' hashes. The header's own hash identifies the entry.</summary>
+/// <remarks>In JSON it has exactly two fields, <c>payloadHash</c> and <c>prevEntryHashes</c>. Source: docs/protocol/entries.md#headers.</remarks>
 [JsonConverter(typeof(HeaderConverter))]
 public sealed class Header
 {
-    /// <summary>Makes a header and computes its hash.</summary>
+    /// <summary>Creates a header and computes its hash.</summary>
     public Header(ContentHash payloadHash, Position prevEntryHashes)
     {
         PayloadHash = payloadHash;
@@ -18,11 +18,13 @@ public sealed class Header
         Hash = HashOf(payloadHash, prevEntryHashes);
     }
 
-    /// <summary>Puts a header together again whose hash was computed before.</summary>
+    /// <summary>Creates a header from a hash that is already known. The hash is not verified.</summary>
     internal Header(ContentHash payloadHash, Position prevEntryHashes, ContentHash hash) =>
         (PayloadHash, PrevEntryHashes, Hash) = (payloadHash, prevEntryHashes, hash);
 
-    /// <summary>The payload's hash where only the entry's name was kept: in the spelling that gives this name.</summary>
+    /// <summary>
+    /// Recomputes the payload hash for a store that has only the entry's hash. Uses the form of canonical JSON that reproduces the entry's hash.
+    /// </summary>
     internal static ContentHash PayloadHashOf(Literal payload, Position prevEntryHashes, ContentHash hash)
     {
         var payloadHash = CanonicalJson.Hash(payload);
@@ -30,19 +32,19 @@ public sealed class Header
         return isOther ? CanonicalJson.Hash(payload, Spelling.Rfc8785) : payloadHash;
     }
 
-    /// <summary>Hash of the canonical payload.</summary>
+    /// <summary>The hash of the payload's canonical JSON.</summary>
     public ContentHash PayloadHash { get; }
 
-    /// <summary>The entries this one was written on top of; empty for a first entry.</summary>
+    /// <summary>The hashes of the entry's direct predecessors. Empty for the first entry of a log.</summary>
     public Position PrevEntryHashes { get; }
 
-    /// <summary>The entry's name: SHA-256 of the canonical header.</summary>
+    /// <summary>The entry's id: the SHA-256 hash of the header's canonical JSON.</summary>
     public ContentHash Hash { get; }
 
-    /// <summary>Reads a header that a peer sent.</summary>
+    /// <summary>Parses a header that a peer sent. Returns false and the reason if the header is invalid.</summary>
     /// <remarks>
-    /// Strict about the two fields, as the original is not: it hashes extra fields at this stage and drops them at the
-    /// next, so a header with any can never be appended under the name it came with.
+    /// Extra fields are refused. The TypeScript version hashes extra fields at this stage but drops them later,
+    /// so it can never append such a header under its original hash either.
     /// Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.
     /// </remarks>
     public static bool TryRead(Literal? literal, [NotNullWhen(true)] out Header? header, out Reject why)
@@ -59,7 +61,7 @@ public sealed class Header
         return true;
     }
 
-    /// <summary>Appends the header's JSON text, which is its canonical text too.</summary>
+    /// <summary>Appends the header's canonical JSON to the buffer.</summary>
     public void Write(JsonBuffer to)
     {
         var text = to.Room(LengthOf(PrevEntryHashes));
@@ -81,7 +83,7 @@ public sealed class Header
         Opening.Length + ContentHash.TextLength + Middle.Length + Closing.Length
         + (prev.Count * (ContentHash.TextLength + Link.Length + 1)) + Math.Max(0, prev.Count - 1);
 
-    // Hashes need no escaping and are sorted already, so the canonical text is put together directly.
+    // Writes the canonical JSON directly, because hashes need no escaping and are already sorted.
     private static int Format(ContentHash payloadHash, Position prev, Span<byte> text)
     {
         int at = 0;

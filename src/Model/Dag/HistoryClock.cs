@@ -2,17 +2,17 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Version vector of a history: how many of the first entries of each chain it contains.</summary>
+/// <summary>The vector clock of a history. For each chain of the log, it counts how many entries the history contains.</summary>
 /// <remarks>
-/// Shape: an immutable radix trie, 16 slots a node, from chain number to count; equal parts are shared between clocks. A
-/// chain is totally ordered, so a history that holds one of its entries holds all before it, and a count says everything.
-/// <see cref="Get"/> and <see cref="With"/> cost the height of the trie; <see cref="Max(HistoryClock, HistoryClock)"/> and <see cref="Differences"/>
-/// cost what the two clocks do not share.
+/// A history that contains an entry also contains all earlier entries of that chain, so one count per chain describes the history fully.
+/// The clock is an immutable radix trie with 16 slots per node, and clocks share equal subtries.
+/// <see cref="Get"/> and <see cref="With"/> take time proportional to the trie's height.
+/// <see cref="Max(HistoryClock, HistoryClock)"/> and <see cref="Differences"/> take time proportional to the unshared nodes.
 /// </remarks>
 public sealed class HistoryClock
 {
-    // int[] (counts) at height 0, object?[] (subtries) above. An array ends after its last slot in use, so the clocks of
-    // a graph with few chains, the common case, are a few bytes each.
+    // A node is an int[] of counts at height 0, and an object?[] of subtries above. Each array ends after its last used slot,
+    // so a clock takes only a few bytes in the common case of few chains.
     private readonly object _root;
     private readonly int _height;
 
@@ -21,7 +21,7 @@ public sealed class HistoryClock
     /// <summary>The clock of the empty history.</summary>
     public static readonly HistoryClock Empty = new(Array.Empty<int>(), 0);
 
-    /// <summary>How many of the chain's first entries the history contains; 0 for a chain it does not touch.</summary>
+    /// <summary>Returns how many entries of the chain the history contains, or 0 if it contains none.</summary>
     public int Get(int chain)
     {
         int shift = _height * SlotBits;
@@ -38,7 +38,7 @@ public sealed class HistoryClock
         return slot < counts.Length ? counts[slot] : 0;
     }
 
-    /// <summary>This clock with at least the count given for one chain; itself when it has that already.</summary>
+    /// <summary>Returns a clock whose count for the chain is at least <paramref name="count"/>. Returns this instance if nothing changes.</summary>
     public HistoryClock With(int chain, int count)
     {
         if (Get(chain) >= count) return this;
@@ -48,10 +48,10 @@ public sealed class HistoryClock
         return new(Set(root, height, chain, count), height);
     }
 
-    /// <summary>The clock of the union of two histories; one of the two themselves when it contains the other.</summary>
+    /// <summary>Returns the clock of the union of two histories. If one history contains the other, returns that clock without copying.</summary>
     public static HistoryClock Max(HistoryClock a, HistoryClock b) => Max(a, b, null);
 
-    /// <summary>As <see cref="Max(HistoryClock, HistoryClock)"/>, sharing the parts that were merged before.</summary>
+    /// <summary>Returns the clock of the union of two histories, and reuses subtries that the memo has from earlier merges.</summary>
     internal static HistoryClock Max(HistoryClock a, HistoryClock b, MergeMemo? memo)
     {
         if (a._height < b._height) (a, b) = (b, a);
@@ -62,7 +62,7 @@ public sealed class HistoryClock
         return ReferenceEquals(root, b._root) ? b : new(root, a._height);
     }
 
-    /// <summary>The chains of which two histories contain different counts, in ascending order.</summary>
+    /// <summary>Returns the chains for which the two clocks have different counts, in ascending order.</summary>
     public static IReadOnlyList<ClockDifference> Differences(HistoryClock left, HistoryClock right)
     {
         var found = new List<ClockDifference>();
@@ -74,7 +74,7 @@ public sealed class HistoryClock
         return found;
     }
 
-    // A trie of one more level whose first subtrie is the one given.
+    // Wraps the node in a new root, which makes the trie one level higher.
     private static object Lift(object node) => new object?[] { node };
 
     private static object Set(object? node, int height, int chain, int count)
@@ -126,7 +126,7 @@ public sealed class HistoryClock
 
     private static object?[] MergeChildren(object?[] a, object?[] b, int height, MergeMemo? memo)
     {
-        // Collected on the stack first: most often the result is one of the two inputs.
+        // Collect the children on the stack to avoid an allocation, because the result usually equals one of the inputs.
         var merged = default(SlotBuffer);
         int length = Math.Max(a.Length, b.Length);
         bool aHasAll = true, bHasAll = true;
@@ -178,8 +178,8 @@ public sealed class HistoryClock
     private const int SlotMask = Slots - 1;
 }
 
-/// <summary>A chain of which two histories contain different counts of entries.</summary>
+/// <summary>A chain for which two clocks have different counts.</summary>
 /// <param name="Chain">The chain's number.</param>
-/// <param name="Left">How many of its first entries the left history contains.</param>
-/// <param name="Right">How many of its first entries the right history contains.</param>
+/// <param name="Left">The number of the chain's entries in the left history.</param>
+/// <param name="Right">The number of the chain's entries in the right history.</param>
 public readonly record struct ClockDifference(int Chain, int Left, int Right);

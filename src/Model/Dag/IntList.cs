@@ -1,6 +1,6 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>A growing list of integers as a struct: a graph holds very many short ones.</summary>
+/// <summary>A growable list of integers. It is a struct to save memory, because a log holds very many short lists.</summary>
 internal struct IntList
 {
     private int[]? _items;
@@ -11,7 +11,7 @@ internal struct IntList
 
     public readonly ReadOnlySpan<int> Span => _items.AsSpan(0, Count);
 
-    /// <summary>A part of the list; safe beside a thread that adds, for values that it has published.</summary>
+    /// <summary>Returns a range of the list. Another thread may add values meanwhile, if it has already published the values in the range.</summary>
     public readonly ReadOnlySpan<int> Slice(int start, int length) => _items.AsSpan(start, length);
 
     public void Add(int value)
@@ -21,7 +21,7 @@ internal struct IntList
         _items[Count++] = value;
     }
 
-    /// <summary>Adds so many values, each by one more than the one before.</summary>
+    /// <summary>Adds <paramref name="count"/> consecutive integers, starting with <paramref name="first"/>.</summary>
     public void AddRun(int first, int count)
     {
         Reserve(Count + count);
@@ -30,13 +30,13 @@ internal struct IntList
         Count += count;
     }
 
-    /// <summary>Makes room for so many values at once.</summary>
+    /// <summary>Ensures capacity for <paramref name="count"/> values in total.</summary>
     public void Reserve(int count)
     {
         if (count > (_items?.Length ?? 0)) Array.Resize(ref _items, count);
     }
 
-    /// <summary>The length that follows when an array is full: twice as long, but long ones waste less.</summary>
+    /// <summary>Returns the next capacity for a full array. Short arrays double, and long arrays grow by a quarter to waste less memory.</summary>
     public static int Grown(int length) => length < LongFrom ? length * 2 : length + (length / 4);
 
     public readonly void Set(int index, int value) => _items![index] = value;
@@ -48,7 +48,7 @@ internal struct IntList
         _items![index] = value;
     }
 
-    /// <summary>In a sorted list: how many values are below the bound.</summary>
+    /// <summary>Returns how many values are less than the bound. The list must be sorted.</summary>
     public readonly int CountBelow(int bound)
     {
         int low = 0, high = Count;

@@ -3,17 +3,16 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Memo of merged clocks: merging the same two subtries again makes nothing new.</summary>
+/// <summary>A cache of merged clock subtries, so that merging the same two subtries again allocates nothing.</summary>
 /// <remarks>
-/// Without it, two branches with large and different histories would cost a new trie each time an entry joins them: a peer
-/// could buy kilobytes of our memory with each small entry. With it, an entry costs only what its own predecessors changed.
-/// A direct-mapped table, in which newer merges push out older ones.
-/// What is left: m and n entries with large histories that all differ, joined in all m*n ways, still cost a trie each. That takes thousands of valid
-/// entries.
+/// Without the cache, each entry that merges two large, different histories would allocate a new trie. A hostile peer could then
+/// consume kilobytes of memory with each small entry. With the cache, an entry costs only the nodes that its own predecessors changed.
+/// The cache is direct-mapped, so a newer merge evicts an older merge.
+/// One attack remains: merging m and n entries with large, different histories in all m*n ways costs a trie each. It needs thousands of valid entries.
 /// </remarks>
 internal sealed class MergeMemo
 {
-    private Slot[]? _slots;   // none until a clock has more than one node
+    private Slot[]? _slots;   // The table is allocated only when a clock has more than one node.
 
     public bool TryGet(object a, object b, [NotNullWhen(true)] out object? merged)
     {

@@ -2,23 +2,23 @@ using System.Numerics;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Numbers distinct values densely in order of their first appearance, and finds the number of a value.</summary>
+/// <summary>Assigns the numbers 0, 1, 2, ... to distinct values in order of first appearance, and maps in both directions.</summary>
 /// <remarks>
-/// An open-addressing table of numbers beside the list of values: about a third of a <see cref="Dictionary{TKey, TValue}"/>'s
-/// memory, since no value is held twice. The values' hash codes are seeded per process, so a peer cannot aim at a slot.
-/// One thread may add while others look up: whatever a reader finds was complete before it could be found (values are
-/// written before the slot that shows them, a grown table is filled before it is put in place).
+/// An open-addressing hash table stores only indexes into the array of values, which takes about a third of the memory of a
+/// <see cref="Dictionary{TKey, TValue}"/>. The values' hash codes are seeded per process, so a peer cannot force collisions.
+/// One thread may add while other threads look up. That is safe because a value is written before its slot,
+/// and a resized table is filled before it is published.
 /// </remarks>
 internal sealed class Numbering<T>
     where T : IEquatable<T>
 {
     private T[] _values;
-    private int[] _slots;   // number + 1; 0 is free
+    private int[] _slots;   // Each slot holds a value's number plus 1, or 0 if the slot is free.
 
     public Numbering() => (_values, _slots) = (new T[8], new int[16]);
 
-    /// <summary>Takes over an array whose first values are there already; what is added is written behind them.</summary>
-    /// <exception cref="ArgumentException">Two of them are the same.</exception>
+    /// <summary>Takes ownership of an array whose first <paramref name="count"/> items are the initial values.</summary>
+    /// <exception cref="ArgumentException">Two of the values are equal.</exception>
     public Numbering(T[] values, int count)
     {
         _values = values;
@@ -45,7 +45,7 @@ internal sealed class Numbering<T>
         return number >= 0;
     }
 
-    /// <summary>The number of the value, a new one if the value is new.</summary>
+    /// <summary>Returns the value's number, and assigns the next number if the value is new.</summary>
     public int Add(T value, out bool isNew)
     {
         int slot = SlotOf(_slots, value);
@@ -58,14 +58,14 @@ internal sealed class Numbering<T>
         return Count - 1;
     }
 
-    /// <summary>Makes room for so many values at once.</summary>
+    /// <summary>Ensures capacity for <paramref name="count"/> values in total.</summary>
     public void Reserve(int count)
     {
         if (count > _values.Length) Array.Resize(ref _values, count);
         if (count * 2L > _slots.Length) Rehash((int)BitOperations.RoundUpToPowerOf2((uint)count * 2));
     }
 
-    // The value's slot, or the free one where it belongs. Linear probing; at most half of the slots are taken.
+    // Returns the value's slot, or the free slot where it would be inserted. Uses linear probing, and the table is at most half full.
     private int SlotOf(int[] slots, T value)
     {
         int mask = slots.Length - 1, slot = value.GetHashCode() & mask;

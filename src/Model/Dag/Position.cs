@@ -6,8 +6,11 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>A set of entry hashes that stands for everything reachable from them. Also called a version.</summary>
-/// <remarks>Shape: distinct hashes in ordinal order of their texts; may be empty (before the first entry). Source: docs/protocol/entries.md#versions.</remarks>
+/// <summary>A version of an object, given by the hashes of its head entries. It stands for these entries and all their ancestors.</summary>
+/// <remarks>
+/// A position means the same on every replica. Its hashes are distinct and sorted by the ordinal order of their Base64 texts.
+/// Source: docs/protocol/entries.md#versions.
+/// </remarks>
 [JsonConverter(typeof(PositionConverter))]
 [CollectionBuilder(typeof(Position), nameof(Of))]
 public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
@@ -19,12 +22,12 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
     /// <summary>The position before any entry.</summary>
     public static readonly Position Empty = new([]);
 
-    /// <summary>Makes a position of hashes in any order, with or without repetitions.</summary>
+    /// <summary>Creates a position from hashes in any order. Duplicates are removed.</summary>
     public static Position Of(params ReadOnlySpan<ContentHash> hashes)
     {
         if (hashes.Length == 0) return Empty;
         var sorted = hashes.ToArray();
-        if (IsAscending(sorted)) return new(sorted);   // as peers send them
+        if (IsAscending(sorted)) return new(sorted);   // Peers send hashes already sorted.
         Array.Sort(sorted);
         int distinct = 1;
         for (int i = 1; i < sorted.Length; i++)
@@ -34,8 +37,8 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
         return new(distinct == sorted.Length ? sorted : sorted[..distinct]);
     }
 
-    /// <summary>The position without those of some hashes that it has, and with those that it has not.</summary>
-    /// <remarks>The others are in order: they are copied, and not compared.</remarks>
+    /// <summary>Returns the symmetric difference: each given hash is removed if the position has it, and added otherwise.</summary>
+    /// <remarks>Unchanged hashes are copied in ranges and are not sorted again.</remarks>
     /// <param name="changes">Distinct hashes, in any order.</param>
     internal Position Change(IEnumerable<ContentHash> changes)
     {
@@ -56,7 +59,9 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
         return all.Length == 0 ? Empty : new(all);
     }
 
-    /// <summary>Reads a set of hashes as the wire spells it: a map from each hash to the empty string.</summary>
+    /// <summary>
+    /// Parses the wire format of a position, which is a map from each hash to the empty string. Returns false and the reason if it is invalid.
+    /// </summary>
     /// <remarks>Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>. Source: docs/protocol/entries.md#headers.</remarks>
     public static bool TryRead(Literal? literal, int countMax, [NotNullWhen(true)] out Position? position, out Reject why)
     {
@@ -71,11 +76,11 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
             if (value is not Literal.String { Value: "" } || !ContentHash.TryParse(key, out hashes[i]))
                 return Reject.Refuse(RejectCode.Malformed, "a set of hashes maps each hash to the empty string", out why);
         }
-        position = new(hashes);   // map keys are distinct and in ordinal order already
+        position = new(hashes);   // A map's keys are already distinct and sorted.
         return true;
     }
 
-    /// <summary>The set as the wire spells it.</summary>
+    /// <summary>Returns the wire format of the position: a map from each hash to the empty string.</summary>
     public Literal.Map ToLiteral()
     {
         var pairs = new KeyValuePair<string, Literal>[_hashes.Length];
@@ -92,7 +97,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
     /// <inheritdoc/>
     public ContentHash this[int index] => _hashes[index];
 
-    /// <summary>Whether the hash is one of the position's own (not: reachable from it).</summary>
+    /// <summary>Returns true if the hash is one of the position's heads. Their ancestors are not searched.</summary>
     public bool Contains(ContentHash hash) => Array.BinarySearch(_hashes, hash) >= 0;
 
     /// <inheritdoc/>
@@ -109,7 +114,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
         return hash.ToHashCode();
     }
 
-    /// <summary>The short forms of the hashes, for logs.</summary>
+    /// <summary>Returns the abbreviated hashes, for log messages.</summary>
     public override string ToString() => "{" + string.Join(", ", _hashes.Select(h => h.Short)) + "}";
 
     /// <inheritdoc/>

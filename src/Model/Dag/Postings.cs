@@ -1,32 +1,32 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Posting list of one term: for each chain, the positions of the entries that bear it, ascending.</summary>
-/// <remarks>Entries are added in arrival order, hence in ascending order within a chain. A repetition is ignored.</remarks>
+/// <summary>The posting list of one tag or tag key: the entries that have it, as ascending positions within each chain.</summary>
+/// <remarks>Entries must be added in arrival order, which keeps each chain's positions sorted. Adding the same entry twice has no effect.</remarks>
 internal struct Postings
 {
-    private List? _lists;    // null while there is at most one posting
+    private List? _lists;    // Null while there is at most one posting, which is then held in _chain and _position.
     private int _chain, _position;
 
-    /// <summary>Number of entries.</summary>
+    /// <summary>The number of entries in the list.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Number of chains with an entry.</summary>
+    /// <summary>The number of chains that have at least one posting.</summary>
     public readonly int ChainCount => _lists?.Chains.Count ?? Count;
 
-    /// <summary>The n-th such chain, in ascending order of chains.</summary>
+    /// <summary>Returns the number of the n-th chain that has a posting, in ascending order.</summary>
     public readonly int Chain(int n) => _lists is null ? _chain : _lists.Chains[n];
 
-    /// <summary>How many of the postings in the n-th chain are before a position of that chain.</summary>
+    /// <summary>Returns how many postings in the n-th chain come before the given position.</summary>
     public readonly int CountBelow(int n, int position)
     {
         if (_lists is not null) return _lists.Positions[n].CountBelow(position);
         return _position < position ? 1 : 0;
     }
 
-    /// <summary>Position in the n-th chain of its k-th posting.</summary>
+    /// <summary>Returns the position of the k-th posting in the n-th chain.</summary>
     public readonly int Position(int n, int k) => _lists is null ? _position : _lists.Positions[n][k];
 
-    /// <summary>Whether the entry at a position of a chain is one of them.</summary>
+    /// <summary>Returns true if the list contains the entry at this position of the chain.</summary>
     public readonly bool Contains(int chain, int position)
     {
         if (_lists is null) return Count == 1 && _chain == chain && _position == position;
@@ -36,7 +36,7 @@ internal struct Postings
         return k < _lists.Positions[n].Count && _lists.Positions[n][k] == position;
     }
 
-    /// <summary>Adds an entry, the highest so far of its chain.</summary>
+    /// <summary>Adds an entry. Its position must not be lower than any position already added for that chain.</summary>
     public void Add(int chain, int position)
     {
         if (Count == 0)

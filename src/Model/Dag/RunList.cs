@@ -1,14 +1,14 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Run-length encoded list of integers: a stretch that rises by the same step each time, or not at all, takes no room.</summary>
-/// <remarks>Entries that one author writes alone are such: each is one further in the same chain. One thread uses it.</remarks>
+/// <summary>A compressed list of integers. A block of values that are equal, or rise by a constant step, is stored as just its start and step.</summary>
+/// <remarks>A single author's entries produce such runs, because each entry extends the same chain. The list is not thread-safe.</remarks>
 internal struct RunList
 {
-    private Part[]? _parts;   // of PartLength values each
+    private Part[]? _parts;   // Each block holds PartLength values.
 
     private struct Part
     {
-        public int[]? Items;   // null while the values are First, First + Step and so on
+        public int[]? Items;   // Null while the values are First, First + Step, First + 2 * Step and so on.
         public int First, Step;
     }
 
@@ -48,7 +48,7 @@ internal struct RunList
         part.Items[at] = value;
     }
 
-    /// <summary>Adds so many values, each by the step more than the one before.</summary>
+    /// <summary>Adds <paramref name="count"/> values that start at <paramref name="first"/> and rise by <paramref name="step"/>.</summary>
     public void AddRun(int first, int step, int count)
     {
         for (int i = 0; i < count;)

@@ -3,13 +3,14 @@ using System.Text;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>An entry's tags as bytes, for the journal: reopening an object reads these and no payload.</summary>
+/// <summary>Encodes an entry's tags for the store, so that an object can be loaded without reading its payloads.</summary>
 /// <remarks>
-/// Shape: for each tag u16 key length (big-endian), key; then 0xFF and a 32-byte hash, or u16 length (big-endian, below 0xFF00) and text.
+/// Each tag is a 16-bit key length and the key. Then follows either 0xFF and a 32-byte hash, or a 16-bit length below 0xFF00 and the text.
+/// Lengths are big-endian.
 /// </remarks>
 [EditorBrowsable(Never)] public static class TagCode
 {
-    /// <summary>The tags as bytes.</summary>
+    /// <summary>Encodes the tags into a new array.</summary>
     /// <exception cref="ArgumentException">A key has over 65,535 bytes, or a value over 65,279.</exception>
     public static byte[] Encode(IReadOnlyList<Tag> tags)
     {
@@ -38,11 +39,11 @@ namespace Hhs.Model.Dag;
     private static int BytesOf(Tag tag) =>
         2 + Encoding.UTF8.GetByteCount(tag.Key) + (tag.ValueAsHash is null ? 2 + Encoding.UTF8.GetByteCount(tag.Value) : 1 + ContentHash.SizeBytes);
 
-    /// <summary>Whether a tag is short enough for <see cref="Encode"/>.</summary>
+    /// <summary>Returns true if the tag is short enough for <see cref="Encode"/>.</summary>
     internal static bool CanEncode(Tag tag) =>
         Encoding.UTF8.GetByteCount(tag.Key) <= ushort.MaxValue && (tag.ValueAsHash is not null || Encoding.UTF8.GetByteCount(tag.Value) < HashMark << 8);
 
-    /// <summary>Takes one tag from the front; false at the end, and if the bytes are damaged: then some are left.</summary>
+    /// <summary>Decodes one tag and advances the span. Returns false at the end, and also for corrupt data, in which case the span is not empty.</summary>
     internal static bool TryTake(ref ReadOnlySpan<byte> bytes, KeyPool keys, out Tag tag)
     {
         tag = default;
@@ -61,7 +62,7 @@ namespace Hhs.Model.Dag;
         return true;
     }
 
-    /// <summary>Reads tags back; keys that <paramref name="keys"/> knows are not made anew. False if the bytes are damaged.</summary>
+    /// <summary>Decodes tags, reusing the key strings in <paramref name="keys"/>. Returns false if the bytes are corrupt.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, KeyPool keys, out Tag[] tags)
     {
         tags = [];
@@ -93,7 +94,7 @@ namespace Hhs.Model.Dag;
 
     private const byte HashMark = 0xFF;
 
-    /// <summary>The tag keys met so far: a log of a million entries has a handful.</summary>
+    /// <summary>Interns tag keys during decoding. Even a log with a million entries has only a few distinct keys.</summary>
     public sealed class KeyPool
     {
         private readonly Dictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> _known =
@@ -104,7 +105,7 @@ namespace Hhs.Model.Dag;
 
         internal string Get(ReadOnlySpan<byte> utf8)
         {
-            if (utf8.SequenceEqual(_lastSpelled)) return _last;   // most often
+            if (utf8.SequenceEqual(_lastSpelled)) return _last;   // Most tags have the same key as the previous tag.
             _last = Find(utf8);
             _lastSpelled = utf8.ToArray();
             return _last;

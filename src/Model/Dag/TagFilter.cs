@@ -1,7 +1,7 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Filter for covers: entries that bear every tag and every tag key listed.</summary>
-/// <remarks>Shape: immutable; with nothing listed it lets every entry pass. Source: docs/protocol/entries.md#covers.</remarks>
+/// <summary>An immutable filter for log queries. It matches the entries that have all listed tags and all listed tag keys.</summary>
+/// <remarks>An empty filter matches every entry. Source: docs/protocol/entries.md#covers.</remarks>
 public sealed class TagFilter
 {
     private readonly Tag[] _tags;
@@ -9,24 +9,24 @@ public sealed class TagFilter
 
     private TagFilter(Tag[] tags, string[] keys) => (_tags, _keys) = (tags, keys);
 
-    /// <summary>Lets every entry pass.</summary>
+    /// <summary>The filter that matches every entry.</summary>
     public static readonly TagFilter Any = new([], []);
 
-    /// <summary>Entries that bear all the tags (the original's <c>containsValues</c>).</summary>
+    /// <summary>Returns a filter for entries that have all the tags. The TypeScript version calls this <c>containsValues</c>.</summary>
     public static TagFilter Of(params ReadOnlySpan<Tag> tags) => new(tags.ToArray(), []);
 
-    /// <summary>Entries that bear some tag under each of the keys (the original's <c>containsKeys</c>).</summary>
+    /// <summary>Returns a filter for entries that have a tag with each of the keys. The TypeScript version calls this <c>containsKeys</c>.</summary>
     public static TagFilter OfKeys(params ReadOnlySpan<string> keys) => new([], keys.ToArray());
 
-    /// <summary>This filter, and some tag under the key.</summary>
+    /// <summary>Returns a copy of this filter that also requires a tag with the key.</summary>
     public TagFilter WithKey(string key) => new(_tags, [.. _keys, key]);
 
-    /// <summary>This filter, and the tag.</summary>
+    /// <summary>Returns a copy of this filter that also requires the tag.</summary>
     public TagFilter With(Tag tag) => new([.. _tags, tag], _keys);
 
-    /// <summary>The tags asked for.</summary>
+    /// <summary>The required tags.</summary>
     public ReadOnlySpan<Tag> Tags => _tags;
 
-    /// <summary>The tag keys asked for.</summary>
+    /// <summary>The required tag keys.</summary>
     public ReadOnlySpan<string> Keys => _keys;
 }

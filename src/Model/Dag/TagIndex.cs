@@ -2,26 +2,27 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Inverted index of a log: the entries that bear a tag, or any tag under a key, as posting lists by chain.</summary>
+/// <summary>The inverted index of a log. It maps each tag, and each tag key, to the entries that have it.</summary>
 /// <remarks>
-/// A *term* is a tag or a tag key. Its postings are the positions, ascending, of the entries that bear it in each chain, so
-/// the highest one inside a history is found by a binary search a chain. Most terms have one posting (an element that was
-/// added once), which takes no list. A set of a million elements has a million terms, so they are kept small.
+/// A term is a tag or a tag key. A term's postings are its entries' positions in each chain, in ascending order.
+/// So one binary search per chain finds the term's latest entry in a history. A set with a million elements has a million terms,
+/// so terms must be small. Most terms have only one posting, such as an element that was added once, and then need no list.
 /// </remarks>
 internal sealed class TagIndex
 {
     private readonly Numbering<Term> _tags = new();
     private readonly Numbering<string> _keys = new(), _texts = new();
     private IntList[] _tagsOfKey = [];
-    private IntList _chainOfTag, _positionOfTag;   // of its only entry; or ~n, where it has the n-th of the lists
+    // For each tag, the chain and position of its only entry. A negative chain ~n means that the tag's postings are in _lists[n].
+    private IntList _chainOfTag, _positionOfTag;
     private readonly List<Postings> _lists = [];
     private Postings[] _byKey = new Postings[4];
 
-    // Tag numbers of each entry: the number itself for one tag, ~offset into the pool (count, then numbers) otherwise.
+    // For each entry with exactly one tag, that tag's number. Otherwise ~offset into _pool, which holds a count and then the tag numbers.
     private IntList _ofEntry;
     private IntList _pool;
-    private readonly List<int> _posted = [];   // of the entry that is being added
-    private (string? Text, int Number) _lastKey;   // most entries have the key of the one before
+    private readonly List<int> _posted = [];   // A reused buffer for the tag numbers of the entry that is being added.
+    private (string? Text, int Number) _lastKey;   // Caches the last key's number, because most entries repeat the previous entry's key.
 
     /// <summary>Indexes the tags of the next entry in arrival order.</summary>
     public void Add(IReadOnlyList<Tag> tags, int chain, int position)
@@ -36,7 +37,9 @@ internal sealed class TagIndex
         for (int i = 0; i < tags.Count; i++) _pool.Add(Post(tags[i], chain, position));
     }
 
-    /// <summary>Makes room for all entries that will come, which is right if these are like the ones so far.</summary>
+    /// <summary>
+    /// Reserves capacity for <paramref name="all"/> entries, estimated from the tags of the <paramref name="soFar"/> entries already added.
+    /// </summary>
     public void Reserve(int soFar, int all)
     {
         int tags = (int)Math.Min((long)_tags.Count * all / soFar * 65 / 64, Array.MaxLength / 2);
@@ -46,7 +49,7 @@ internal sealed class TagIndex
         _ofEntry.Reserve(all);
     }
 
-    /// <summary>The same, of tags as <see cref="TagCode"/> writes them; false if they are not so.</summary>
+    /// <summary>Indexes the next entry's tags, given in the encoding of <see cref="TagCode"/>. Returns false if the bytes are corrupt.</summary>
     public bool TryAdd(ReadOnlySpan<byte> tags, TagCode.KeyPool keys, int chain, int position)
     {
         _posted.Clear();
@@ -63,7 +66,7 @@ internal sealed class TagIndex
         return true;
     }
 
-    /// <summary>The tags of an entry as they were given.</summary>
+    /// <summary>Returns an entry's tags in their original order.</summary>
     public Tag[] TagsOf(int entry)
     {
         int code = _ofEntry[entry];
@@ -73,14 +76,14 @@ internal sealed class TagIndex
         return tags;
     }
 
-    /// <summary>All tags seen under a key, in order of their first appearance.</summary>
+    /// <summary>Returns all distinct tags with the key, in order of first appearance.</summary>
     public IEnumerable<Tag> TagsUnder(string key)
     {
         if (!_keys.TryFind(key, out int number)) yield break;
         for (int i = 0; i < _tagsOfKey[number].Count; i++) yield return TagAt(_tagsOfKey[number][i]);
     }
 
-    /// <summary>Those of them that only one entry bears, with its place.</summary>
+    /// <summary>Returns the tags with the key that occur on exactly one entry, each with that entry's chain and position.</summary>
     public IEnumerable<(string Value, int Chain, int Position)> LoneTagsUnder(string key)
     {
         if (!_keys.TryFind(key, out int number)) yield break;
@@ -88,7 +91,7 @@ internal sealed class TagIndex
             if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] >= 0) yield return (TagAt(tag).Value, _chainOfTag[tag], _positionOfTag[tag]);
     }
 
-    /// <summary>The postings of every term of a filter, the shortest first; false when some term was never seen.</summary>
+    /// <summary>Finds the posting list of each term in the filter, shortest first. Returns false if any term is on no entry.</summary>
     public bool TryFind(TagFilter filter, out Postings[] terms)
     {
         terms = new Postings[filter.Tags.Length + filter.Keys.Length];
@@ -164,12 +167,13 @@ internal sealed class TagIndex
         return term.Text == 0 ? new(_keys[term.Key], term.Hash) : new(_keys[term.Key], _texts[term.Text - 1]);
     }
 
-    /// <summary>A tag by numbers.</summary>
-    /// <param name="Hash">Its value, if that is a hash.</param>
-    /// <param name="Key">The number of its key.</param>
-    /// <param name="Text">One more than the number of its value, if that is a text; else 0.</param>
+    /// <summary>The compact form of a tag, in which strings are replaced by numbers.</summary>
+    /// <param name="Hash">The tag's value, if the value is a hash.</param>
+    /// <param name="Key">The number of the tag's key.</param>
+    /// <param name="Text">The number of the tag's string value plus 1, or 0 if the value is a hash.</param>
     private readonly record struct Term(ContentHash Hash, int Key, int Text)
     {
-        public override int GetHashCode() => Text == 0 ? Hash.GetHashCode() ^ Key : HashCode.Combine(Text, Key);   // whoever writes chooses both numbers
+        // A hostile writer controls both Text and Key, so they go through a seeded hash.
+        public override int GetHashCode() => Text == 0 ? Hash.GetHashCode() ^ Key : HashCode.Combine(Text, Key);
     }
 }

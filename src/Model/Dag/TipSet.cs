@@ -1,16 +1,18 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>The entries without successors in a log that grows, by number and by name. Both are kept in order, since there can be tens of thousands.</summary>
+/// <summary>
+/// The heads (tips) of a growing log, by entry number and by hash. Both forms stay sorted, because there can be tens of thousands of heads.
+/// </summary>
 internal sealed class TipSet
 {
-    private readonly List<int> _entries = [];   // ascending
-    private readonly HashSet<ContentHash> _changes = [];   // names that came or went since the position was last asked for
+    private readonly List<int> _entries = [];   // The entry numbers are in ascending order.
+    private readonly HashSet<ContentHash> _changes = [];   // The hashes that were added or removed since Position was last read.
     private Position _position = Position.Empty;
 
-    /// <summary>The entries, ascending.</summary>
+    /// <summary>A copy of the heads' entry numbers, in ascending order.</summary>
     public int[] Entries => [.. _entries];
 
-    /// <summary>Their names. Whoever never asks need not give any.</summary>
+    /// <summary>The heads' hashes. They are correct only if every call of <see cref="Add"/> was given the log.</summary>
     public Position Position
     {
         get
@@ -21,10 +23,10 @@ internal sealed class TipSet
         }
     }
 
-    /// <summary>The log has another entry.</summary>
-    /// <param name="entry">Its number.</param>
-    /// <param name="prev">Its predecessors.</param>
-    /// <param name="names">The log, where names are asked for.</param>
+    /// <summary>Makes a new entry a head, and removes its predecessors from the heads.</summary>
+    /// <param name="entry">The new entry's number.</param>
+    /// <param name="prev">The numbers of its predecessors.</param>
+    /// <param name="names">The log that supplies hashes, or null if <see cref="Position"/> is never read.</param>
     public void Add(int entry, ReadOnlySpan<int> prev, DagLog? names = null)
     {
         if (prev.Length > Few)
@@ -47,7 +49,7 @@ internal sealed class TipSet
 
     private void RemoveAll(HashSet<int> joined, DagLog? names) => _entries.RemoveAll(tip => joined.Contains(tip) && Change(tip, names));
 
-    // What comes and goes in between changes nothing.
+    // Records that a head was added or removed. An addition and a later removal cancel out. Always returns true, for use in RemoveAll.
     private bool Change(int entry, DagLog? names)
     {
         if (names?.HashOf(entry) is { } name && !_changes.Add(name)) _changes.Remove(name);

@@ -4,21 +4,21 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>The tags of a restored log, as its store wrote them, and those of what was appended since.</summary>
+/// <summary>The tags of a loaded log before its index is built: the encoded blocks from the store, plus the tags of entries appended since.</summary>
 /// <remarks>
-/// An object that is only synced is never asked about its tags, and one that is opened for a single answer is asked about few. These
-/// are searched for as they are spelled, which takes a hundredth of what an index takes. Who asks on pays for the index at last: when
-/// the searches together have cost about as much, <see cref="IsWornOut"/> says so.
+/// An object that is only synced never queries its tags, and an object that is opened for one read queries only a few. Such queries
+/// scan the encoded bytes, which costs about a hundredth of building the index. When the scans together have cost about
+/// as much as the index would, <see cref="IsWornOut"/> becomes true, and the log builds the index.
 /// </remarks>
 internal sealed class UnreadTags
 {
     private readonly ReadOnlyMemory<byte>[] _blocks;
-    private readonly int[] _firsts;   // the number of each block's first entry, and at last how many entries there are
+    private readonly int[] _firsts;   // The number of each block's first entry, followed by the total number of stored entries.
     private readonly List<IReadOnlyList<Tag>> _since = [];
     private readonly HashSet<string> _keysNotStored = new(StringComparer.Ordinal);
     private readonly TagCode.KeyPool _keys = new();
     private readonly long _bytes;
-    private long _spent;   // bytes searched, and what else was done in terms of these
+    private long _spent;   // The total cost of all scans so far, measured in bytes searched.
 
     public UnreadTags(IReadOnlyList<LogBlock> blocks)
     {
@@ -28,14 +28,14 @@ internal sealed class UnreadTags
         _bytes = _blocks.Sum(tags => (long)tags.Length);
     }
 
-    /// <summary>Whether an index would have cost no more than the searches so far. Where nothing is spelled it is as good as a search.</summary>
+    /// <summary>True if the log should now build its index, because the scans have cost about as much, or because there are no stored blocks.</summary>
     public bool IsWornOut => _blocks.Length == 0 || _spent > (_bytes + (_since.Count * SinceBytes)) * SearchesMax;
 
-    /// <summary>Adds those of the next entry.</summary>
+    /// <summary>Adds the tags of a newly appended entry.</summary>
     public void Add(IReadOnlyList<Tag> tags) => _since.Add(tags);
 
-    /// <summary>Those of an entry.</summary>
-    /// <exception cref="InvalidDataException">They cannot be read.</exception>
+    /// <summary>Returns the tags of an entry.</summary>
+    /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
     public IReadOnlyList<Tag> TagsOf(int entry)
     {
         if (entry >= _firsts[^1]) return _since[entry - _firsts[^1]];
@@ -48,15 +48,15 @@ internal sealed class UnreadTags
         return TagCode.TryDecode(spelled, _keys, out var tags) ? tags : throw Damaged();
     }
 
-    /// <summary>Whether there can be a tag with a key.</summary>
+    /// <summary>Returns false if no tag has the key. True can be a false positive.</summary>
     public bool MayHave(string key) => IsStored(key) || _since.Exists(tags => tags.Any(tag => tag.Key == key));
 
-    /// <summary>The entries that bear each term of a filter, the rarest term first.</summary>
-    /// <remarks>False when some term is on none; null when only an index can tell.</remarks>
-    /// <param name="filter">What is asked for.</param>
-    /// <param name="places">Chain and position of each entry.</param>
-    /// <param name="terms">The entries.</param>
-    /// <exception cref="InvalidDataException">Tags cannot be read.</exception>
+    /// <summary>Finds the posting list of each term in the filter, shortest first.</summary>
+    /// <param name="filter">The terms to find.</param>
+    /// <param name="places">Returns an entry's chain and position.</param>
+    /// <param name="terms">The posting lists, if the result is true.</param>
+    /// <returns>False if any term is on no entry. Null if the filter has tag keys that only the index can look up.</returns>
+    /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
     public bool? TryFind(TagFilter filter, Func<int, (int Chain, int Position)> places, out Postings[] terms)
     {
         terms = [];
@@ -73,10 +73,10 @@ internal sealed class UnreadTags
         return true;
     }
 
-    /// <summary>Adds those of all entries to the index.</summary>
-    /// <param name="to">The index, which is empty.</param>
-    /// <param name="places">Chain and position of each entry.</param>
-    /// <exception cref="InvalidDataException">They cannot be read.</exception>
+    /// <summary>Adds the tags of all entries to the index.</summary>
+    /// <param name="to">An empty index.</param>
+    /// <param name="places">Returns an entry's chain and position.</param>
+    /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
     public void AddTo(TagIndex to, Func<int, (int Chain, int Position)> places)
     {
         int entry = 0;
@@ -99,7 +99,7 @@ internal sealed class UnreadTags
     private Postings Search(Tag tag, Func<int, (int Chain, int Position)> places)
     {
         var found = default(Postings);
-        // One that is too long to be spelled is in no store.
+        // A tag that is too long to encode cannot be in the stored blocks.
         byte[]? spelled = TagCode.CanEncode(tag) ? TagCode.Encode([tag]) : null;
         for (int n = 0; n < _blocks.Length && spelled is not null; n++) SearchBlock(n, tag, spelled, places, ref found);
         for (int i = 0; i < _since.Count; i++)
@@ -122,7 +122,7 @@ internal sealed class UnreadTags
             var tags = Next(ref rest);
             int end = block.Length - rest.Length;
             if (end <= hit) continue;
-            // What is spelled alike can be a part of something else, so the entry itself is asked.
+            // The bytes could also match inside another tag, so decode the entry's tags to confirm.
             if (Bears(tags, tag)) Add(entry, places, ref found);
             int next = rest.IndexOf(spelled);
             if (next < 0) return;
@@ -164,10 +164,10 @@ internal sealed class UnreadTags
     private const int SampleEntries = 1 << 14;
     private const int KeysRememberedMax = 64;
 
-    // Measured: an index costs as much as a hundred searches or more, and going through a byte tag by tag as much as searching ten.
+    // Measurements show that building the index costs at least a hundred scans, and that decoding a byte costs as much as scanning ten bytes.
     private const int SearchesMax = 64;
     private const int StepCost = 10;
-    private const int SinceBytes = 64;   // what an entry costs that was appended since
+    private const int SinceBytes = 64;   // The cost of checking one appended entry, in bytes searched.
 
     private static InvalidDataException Damaged() => new("the index keys of the object are unreadable, so the store is damaged");
 }

@@ -9,11 +9,11 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Hashing;
 
-/// <summary>Content address: the SHA-256 digest of a canonical text. Names entries, payloads, elements, objects and keys.</summary>
+/// <summary>A SHA-256 hash that identifies content, such as an entry, a payload, a set element, an object or a key.</summary>
 /// <remarks>
-/// Shape: a 32-byte digest, written as exactly 44 characters of padded standard Base64. One digest has one spelling, so
-/// text equality is content equality. Order: that of the Base64 text by ordinal (what the wire, the canonical form and
-/// covers are sorted by), which is not the order of the bytes. Source: docs/protocol/hashes.md.
+/// The 32 bytes are written as exactly 44 characters of padded standard Base64. Only one text is accepted for each hash, so equal
+/// hashes have equal texts. Hashes sort by the ordinal order of that text, which differs from the order of their bytes.
+/// Messages, canonical JSON and query results all use this order. Source: docs/protocol/hashes.md.
 /// </remarks>
 [JsonConverter(typeof(ContentHashConverter))]
 public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<ContentHash>
@@ -24,12 +24,12 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     /// <summary>Length of the Base64 text in characters.</summary>
     public const int TextLength = 44;
 
-    // Four big-endian words, not a string: equality and hashing are on every path, text only at the edges.
+    // The hash is held as four big-endian words, because comparing and hashing are frequent and the text is rarely needed.
     private readonly ulong _a, _b, _c, _d;
 
     private ContentHash(ulong a, ulong b, ulong c, ulong d) => (_a, _b, _c, _d) = (a, b, c, d);
 
-    /// <summary>Takes a digest as it is.</summary>
+    /// <summary>Wraps an existing 32-byte digest without hashing it again.</summary>
     /// <exception cref="ArgumentException">The digest is not 32 bytes long.</exception>
     public static ContentHash FromDigest(ReadOnlySpan<byte> digest)
     {
@@ -39,7 +39,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
             BinaryPrimitives.ReadUInt64BigEndian(digest[16..]), BinaryPrimitives.ReadUInt64BigEndian(digest[24..]));
     }
 
-    /// <summary>SHA-256 of the bytes given.</summary>
+    /// <summary>Computes the SHA-256 hash of the bytes.</summary>
     public static ContentHash Of(ReadOnlySpan<byte> bytes)
     {
         Span<byte> digest = stackalloc byte[SizeBytes];
@@ -48,7 +48,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         return FromDigest(digest);
     }
 
-    /// <summary>Reads text that a peer sent. Never throws; false unless it is the canonical spelling.</summary>
+    /// <summary>Parses untrusted text. Returns false unless the text is the canonical Base64 of 32 bytes. Never throws.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out ContentHash hash)
     {
         Span<byte> ascii = stackalloc byte[TextLength];
@@ -56,7 +56,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         return text.Length == TextLength && Encoding.ASCII.TryGetBytes(text, ascii, out _) && TryParse(ascii, out hash);
     }
 
-    /// <summary>Reads ASCII text that a peer sent. Never throws; false unless it is the canonical spelling.</summary>
+    /// <summary>Parses untrusted ASCII text. Returns false unless the text is the canonical Base64 of 32 bytes. Never throws.</summary>
     public static bool TryParse(ReadOnlySpan<byte> ascii, out ContentHash hash)
     {
         hash = default;
@@ -65,7 +65,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         for (int i = 0, o = 0; i < 44; i += 4, o += 3)
         {
             int w = DecodeDigit(ascii[i]), x = DecodeDigit(ascii[i + 1]), y = DecodeDigit(ascii[i + 2]);
-            // The last group holds two bytes; the two spare bits must be zero, or one digest would have four spellings.
+            // The last group encodes two bytes. Its two spare bits must be zero, or four different texts would give the same hash.
             int z = i == 40 ? 0 : DecodeDigit(ascii[i + 3]);
             if ((w | x | y | z) < 0 || (i == 40 && (y & 3) != 0)) return false;
             int bits = (w << 18) | (x << 12) | (y << 6) | z;
@@ -77,8 +77,8 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         return true;
     }
 
-    /// <summary>Reads text that is known to be good, such as a constant in a test or our own journal.</summary>
-    /// <exception cref="FormatException">The text is not the canonical spelling of a hash.</exception>
+    /// <summary>Parses trusted text, such as a constant or a value from the local store.</summary>
+    /// <exception cref="FormatException">The text is not the canonical Base64 of 32 bytes.</exception>
     public static ContentHash Parse(ReadOnlySpan<char> text) =>
         TryParse(text, out var hash) ? hash : throw new FormatException("not a content hash: 44 characters of padded Base64 expected");
 
@@ -91,7 +91,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         BinaryPrimitives.WriteUInt64BigEndian(digest[24..], _d);
     }
 
-    /// <summary>The 32 bytes of the digest, as a new array.</summary>
+    /// <summary>Returns the 32 bytes of the digest in a new array.</summary>
     public byte[] ToBytes()
     {
         var digest = new byte[SizeBytes];
@@ -99,7 +99,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         return digest;
     }
 
-    /// <summary>Writes the 44 ASCII characters of the text.</summary>
+    /// <summary>Writes the hash as 44 ASCII characters of Base64.</summary>
     public void FormatTo(Span<byte> ascii)
     {
         Span<byte> digest = stackalloc byte[SizeBytes];
@@ -115,7 +115,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         Encoding.ASCII.GetChars(ascii, chars);
     });
 
-    /// <summary>The first eight characters of the text: enough to tell entries apart in a log.</summary>
+    /// <summary>The first eight characters of the Base64 text, for log messages.</summary>
     public string Short => ToString()[..8];
 
     /// <inheritdoc/>
@@ -124,15 +124,15 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is ContentHash other && Equals(other);
 
-    // A digest is uniform, but a peer can send names of nothing, made to meet in one slot of a table. So all of it goes into the
-    // keyed hash that .NET has for texts of strangers; System.HashCode would fold each word first, which is easily aimed at.
+    // Real digests are uniform, but a hostile peer can send made-up hashes that collide in a hash table. So all 32 bytes go through
+    // .NET's randomized string hash. System.HashCode would first fold each word to 32 bits, which makes collisions easy to construct.
     /// <inheritdoc/>
     public override int GetHashCode() => string.GetHashCode(MemoryMarshal.Cast<ContentHash, char>(new ReadOnlySpan<ContentHash>(in this)));
 
     /// <summary>Compares by the ordinal order of the Base64 texts.</summary>
     public int CompareTo(ContentHash other)
     {
-        // Each part begins with a Base64 digit, and has ten of them.
+        // Compare ten Base64 digits (60 bits) at a time, shifted so that each group starts at a digit boundary.
         if (_a >> 4 != other._a >> 4) return CompareDigits(_a, other._a);
         var (ours, theirs) = ((_a << 60) | (_b >> 4), (other._a << 60) | (other._b >> 4));
         if (ours >> 4 != theirs >> 4) return CompareDigits(ours, theirs);
@@ -143,29 +143,29 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         return _d == other._d ? 0 : CompareDigits(_d << 48, other._d << 48);
     }
 
-    // The first differing bit decides which Base64 digit differs first; digits compare by their ASCII codes.
+    // The first differing bit locates the first differing Base64 digit. The two digits are then compared by their ASCII codes.
     private static int CompareDigits(ulong ours, ulong theirs)
     {
         int before = BitOperations.LeadingZeroCount(ours ^ theirs) / 6 * 6;
         return Alphabet[(int)(ours << before >> 58)] - Alphabet[(int)(theirs << before >> 58)];
     }
 
-    /// <summary>Equality of content.</summary>
+    /// <summary>Returns true if the hashes are equal.</summary>
     public static bool operator ==(ContentHash left, ContentHash right) => left.Equals(right);
 
-    /// <summary>Inequality of content.</summary>
+    /// <summary>Returns true if the hashes differ.</summary>
     public static bool operator !=(ContentHash left, ContentHash right) => !left.Equals(right);
 
-    /// <summary>Order of the Base64 texts.</summary>
+    /// <summary>Compares the hashes by the ordinal order of their Base64 texts.</summary>
     public static bool operator <(ContentHash left, ContentHash right) => left.CompareTo(right) < 0;
 
-    /// <summary>Order of the Base64 texts.</summary>
+    /// <summary>Compares the hashes by the ordinal order of their Base64 texts.</summary>
     public static bool operator >(ContentHash left, ContentHash right) => left.CompareTo(right) > 0;
 
-    /// <summary>Order of the Base64 texts.</summary>
+    /// <summary>Compares the hashes by the ordinal order of their Base64 texts.</summary>
     public static bool operator <=(ContentHash left, ContentHash right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Order of the Base64 texts.</summary>
+    /// <summary>Compares the hashes by the ordinal order of their Base64 texts.</summary>
     public static bool operator >=(ContentHash left, ContentHash right) => left.CompareTo(right) >= 0;
 
     private static int DecodeDigit(byte ascii) => ascii < 128 ? Digits[ascii] : -1;

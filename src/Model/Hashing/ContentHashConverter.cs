@@ -1,6 +1,6 @@
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>A content hash as its 44 characters.</summary>
+/// <summary>Converts a <see cref="ContentHash"/> to and from a JSON string of 44 Base64 characters.</summary>
 [EditorBrowsable(Never)] public sealed class ContentHashConverter : TextConverter<ContentHash>
 {
     /// <inheritdoc/>

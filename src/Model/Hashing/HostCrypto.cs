@@ -1,21 +1,25 @@
 namespace Hhs.Model.Hashing;
 
-/// <summary>SHA-256 and ChaCha20-Poly1305 of the program around the runtime. A browser interprets .NET, but compiles JavaScript.</summary>
-/// <remarks>It makes the same bytes as the code that it stands in for. Source: FIPS 180-4, RFC 8439.</remarks>
+/// <summary>SHA-256 and ChaCha20-Poly1305 supplied by the host. In a browser they are faster in JavaScript, because .NET code is interpreted there.</summary>
+/// <remarks>An implementation must produce the same bytes as the managed code that it replaces. Source: FIPS 180-4, RFC 8439.</remarks>
 internal abstract class HostCrypto
 {
-    /// <summary>Set once, at the start; null where the runtime's own code is quick.</summary>
+    /// <summary>The host's implementation, which is set once at startup. Null where the runtime's own implementation is fast enough.</summary>
     public static HostCrypto? Installed { get; set; }
 
-    /// <summary>Writes the 32 bytes of the digest.</summary>
+    /// <summary>Computes SHA-256 and writes the 32 bytes to <paramref name="digest"/>.</summary>
     public abstract void Hash(ReadOnlySpan<byte> bytes, Span<byte> digest);
 
-    /// <summary>Writes the ciphertext and its tag. The box may begin where the message does.</summary>
+    /// <summary>
+    /// Encrypts the message, and writes the ciphertext and its authentication tag to <paramref name="box"/>. Both spans may start at the same address.
+    /// </summary>
     public abstract void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box);
 
-    /// <summary>Writes the message; false if the box was not sealed so. The message may begin where the box does.</summary>
+    /// <summary>
+    /// Decrypts <paramref name="box"/> into <paramref name="message"/>. Returns false if authentication fails. Both spans may start at the same address.
+    /// </summary>
     public abstract bool TryOpen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message);
 
-    /// <summary>Shorter messages are encrypted in the runtime: the call would cost more than it saves.</summary>
+    /// <summary>The minimum message length, in bytes, for encrypting in the host. For shorter messages, the call costs more than it saves.</summary>
     public const int BytesMin = 1024;
 }

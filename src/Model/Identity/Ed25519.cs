@@ -2,24 +2,24 @@ using Hhs.Model.Identity.Providers;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>Ed25519 signatures, judged by the rules of ZIP-215.</summary>
+/// <summary>Ed25519 signatures, verified by the rules of ZIP-215.</summary>
 /// <remarks>
-/// A verdict is consensus: all replicas must accept the same signatures. S is checked here, since a library built for old
-/// signatures may let S of L and above pass. Honest signatures then pass the quick library check, whose yes implies ZIP-215's
-/// yes for each library used (argued at each); whatever it refuses is judged again, exactly.
+/// All replicas must accept exactly the same signatures, or they would diverge. This class first checks that S is below the group order L,
+/// because a library built for legacy signatures may skip that check. Then the fast library check runs. If it accepts, ZIP-215 accepts too,
+/// as each provider's comments explain. If it refuses, the exact ZIP-215 check decides.
 /// Source: docs/protocol/identities.md#verification.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class Ed25519 : ISignatureSuite
 {
     private Ed25519() { }
 
-    /// <summary>The suite, for <see cref="SignatureSuites"/>.</summary>
+    /// <summary>The only instance, which <see cref="SignatureSuites"/> returns.</summary>
     public static readonly Ed25519 Suite = new();
 
     /// <inheritdoc/>
     public string Name => "ed25519";
 
-    /// <summary>The library that signs and makes the quick check: libsodium or BouncyCastle. For logs and reports.</summary>
+    /// <summary>The name of the library that signs and does the fast verification: libsodium or BouncyCastle. Use it in logs and reports.</summary>
     public static string Library => CurveProviders.Best.Name;
 
     /// <inheritdoc/>

@@ -18,8 +18,8 @@ internal readonly struct EdwardsPoint
     /// <summary>The base point B.</summary>
     public static readonly EdwardsPoint Base = DecodeBase();
 
-    /// <summary>Decodes as ZIP-215 asks: y of p and above is taken modulo p, and x = 0 may come with the sign bit set.</summary>
-    /// <returns>False when no point of the curve has that y.</returns>
+    /// <summary>Decodes a point by the rules of ZIP-215: y is reduced modulo p, and x = 0 may have the sign bit set.</summary>
+    /// <returns>False if no point on the curve has that y.</returns>
     public static bool TryDecode(ReadOnlySpan<byte> encoding, out EdwardsPoint point)
     {
         point = default;
@@ -58,7 +58,7 @@ internal readonly struct EdwardsPoint
         return new(e * f, g * h, f * g, e * h);
     }
 
-    /// <summary>The point in the form that additions take.</summary>
+    /// <summary>Converts the point to the precomputed form that <see cref="Add"/> and <see cref="Subtract"/> take.</summary>
     public Addend ToAddend() => new(_y + _x, _y - _x, _z + _z, _t * TwiceD);
 
     public EdwardsPoint Add(in Addend q) => Combine((_y - _x) * q.Minus, (_y + _x) * q.Plus, _t * q.TwiceDT, _z * q.TwiceZ);
@@ -72,7 +72,7 @@ internal readonly struct EdwardsPoint
         return new(e * f, g * h, f * g, e * h);
     }
 
-    /// <summary>What an addition needs of its second operand, computed once.</summary>
+    /// <summary>The precomputed values that an addition needs from its second operand.</summary>
     public readonly struct Addend(FieldElement plus, FieldElement minus, FieldElement twiceZ, FieldElement twiceDT)
     {
         public readonly FieldElement Plus = plus, Minus = minus, TwiceZ = twiceZ, TwiceDT = twiceDT;
@@ -82,11 +82,11 @@ internal readonly struct EdwardsPoint
     {
         Span<byte> encoding = stackalloc byte[32];
         encoding.Fill(0x66);
-        encoding[0] = 0x58;   // y = 4/5, x even
+        encoding[0] = 0x58;   // The base point has y = 4/5 and an even x.
         return TryDecode(encoding, out var point) ? point : throw new UnreachableException("base point");
     }
 
-    // Static fields are initialized in the order of their text, and Base above needs these: hence properties over literals.
+    // These constants are properties because Base needs them, and static fields declared below Base would not be initialized yet.
     private static FieldElement D => FieldElement.FromBytes(
     [
         0xA3, 0x78, 0x59, 0x13, 0xCA, 0x4D, 0xEB, 0x75, 0xAB, 0xD8, 0x41, 0x41, 0x4D, 0x0A, 0x70, 0x00,

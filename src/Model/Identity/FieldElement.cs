@@ -3,10 +3,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>An integer modulo 2^255 - 19, in five limbs of 51 bits.</summary>
+/// <summary>An integer modulo p = 2^255 - 19, in five limbs of 51 bits.</summary>
 /// <remarks>
-/// Only signatures are checked with it, on public data, so nothing here needs constant time. Limbs may run over 51 bits between
-/// operations: sums are left unreduced, which the products can take as long as no limb has more than 53 bits.
+/// It is used only to verify signatures, which are public data, so it need not run in constant time.
+/// Addition does not reduce its result, so limbs may exceed 51 bits. Multiplication accepts limbs of up to 53 bits.
 /// </remarks>
 internal readonly struct FieldElement
 {
@@ -31,15 +31,15 @@ internal readonly struct FieldElement
     public static FieldElement operator +(in FieldElement x, in FieldElement y) =>
         new(x._0 + y._0, x._1 + y._1, x._2 + y._2, x._3 + y._3, x._4 + y._4);
 
-    // 16 p is added first, so that no limb goes below zero.
+    // Add 16p first, so that no limb becomes negative.
     public static FieldElement operator -(in FieldElement x, in FieldElement y) => Carry(
         x._0 + (16 * (Mask - 18)) - y._0, x._1 + (16 * Mask) - y._1, x._2 + (16 * Mask) - y._2,
         x._3 + (16 * Mask) - y._3, x._4 + (16 * Mask) - y._4);
 
     public static FieldElement operator -(in FieldElement x) => default(FieldElement) - x;
 
-    // A product of two limbs is cut at bit 51 at once: High gives what belongs to the next limb, the mask what stays. So 64 bits hold every sum, and
-    // nothing carries on the way. 2^255 = 19 modulo p: what lands in the sixth limb and above comes back times 19.
+    // Each product of two limbs is split at bit 51: the mask gives the low bits, and High gives the bits for the next limb. So every sum
+    // fits into 64 bits without intermediate carries. Because 2^255 = 19 modulo p, limbs 5 to 9 are multiplied by 19 and added to limbs 0 to 4.
     public static FieldElement operator *(in FieldElement x, in FieldElement y)
     {
         ulong x0 = x._0, x1 = x._1, x2 = x._2, x3 = x._3, x4 = x._4, y0 = y._0, y1 = y._1, y2 = y._2, y3 = y._3, y4 = y._4;
@@ -76,12 +76,12 @@ internal readonly struct FieldElement
         return Carry(r0 + (19 * r5), r1 + (19 * r6), r2 + (19 * r7), r3 + (19 * r8), r4 + (19 * r9));
     }
 
-    /// <summary>This to the power (p - 5) / 8 = 2^252 - 3, which square roots are made of.</summary>
+    /// <summary>Raises this value to the power (p - 5) / 8 = 2^252 - 3, which is needed to compute square roots.</summary>
     public FieldElement Power22523()
     {
-        var x2 = Square() * this;                 // 2^2 - 1
-        var x4 = x2.Square(2) * x2;               // 2^4 - 1
-        var x5 = x4.Square() * this;              // 2^5 - 1
+        var x2 = Square() * this;                 // The exponent is 2^2 - 1.
+        var x4 = x2.Square(2) * x2;               // The exponent is 2^4 - 1.
+        var x5 = x4.Square() * this;              // The exponent is 2^5 - 1.
         var x10 = x5.Square(5) * x5;
         var x20 = x10.Square(10) * x10;
         var x40 = x20.Square(20) * x20;
@@ -89,7 +89,7 @@ internal readonly struct FieldElement
         var x100 = x50.Square(50) * x50;
         var x200 = x100.Square(100) * x100;
         var x250 = x200.Square(50) * x50;
-        return x250.Square(2) * this;             // (2^250 - 1) * 4 + 1
+        return x250.Square(2) * this;             // The exponent is (2^250 - 1) * 4 + 1.
     }
 
     /// <summary>Whether the value is zero modulo p.</summary>
@@ -130,7 +130,7 @@ internal readonly struct FieldElement
         (l0 & Mask) + ((l4 >> 51) * 19), (l1 & Mask) + (l0 >> 51), (l2 & Mask) + (l1 >> 51),
         (l3 & Mask) + (l2 >> 51), (l4 & Mask) + (l3 >> 51));
 
-    // The upper 64 bits of the product: with 13 more bits on the factors, its bits from 51 on.
+    // Returns the upper 64 bits of the product. The callers shift the factors left by 13 bits in total, so this is the product's bits from 51 on.
     private static ulong High(ulong x, ulong y) => Bmi2.X64.IsSupported ? Bmi2.X64.MultiplyNoFlags(x, y) : Math.BigMul(x, y, out _);
 
     private const ulong Mask = (1UL << 51) - 1;

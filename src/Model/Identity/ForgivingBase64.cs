@@ -2,25 +2,25 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>Base64 as browsers decode it: what the original accepts for keys and signatures.</summary>
+/// <summary>Decodes Base64 as leniently as browsers do, because the TypeScript version decodes keys and signatures that way.</summary>
 /// <remarks>
-/// ASCII white space (tab, LF, FF, CR, space) anywhere is skipped; padding may be left out; the spare bits of the last digit may
-/// be anything. So one byte string has many texts, and a payload's hash covers the one that was sent. All else, the
-/// url-safe alphabet included, is refused. Source: WHATWG Infra "forgiving-base64 decode"; docs/protocol/identities.md#base64-of-keys-and-signatures.
+/// ASCII white space (tab, LF, FF, CR, space) is skipped, padding is optional, and the spare bits of the last digit are ignored.
+/// So many texts decode to the same bytes, and a payload's hash covers the text that was actually sent. Anything else is refused,
+/// including the URL-safe alphabet. Source: WHATWG Infra "forgiving-base64 decode"; docs/protocol/identities.md#base64-of-keys-and-signatures.
 /// </remarks>
 [EditorBrowsable(Never)] public static class ForgivingBase64
 {
-    /// <summary>Decodes text that a peer sent. Never throws.</summary>
-    /// <param name="text">The text.</param>
-    /// <param name="bytesMax">Most bytes to decode to; a longer value is refused before it takes up memory.</param>
-    /// <param name="bytes">The bytes, when the answer is true.</param>
+    /// <summary>Decodes untrusted text. Returns false if the text is invalid or too long. Never throws.</summary>
+    /// <param name="text">The Base64 text.</param>
+    /// <param name="bytesMax">The maximum decoded length. Longer input is refused before any memory is allocated.</param>
+    /// <param name="bytes">The decoded bytes, if the result is true.</param>
     public static bool TryDecode(ReadOnlySpan<char> text, int bytesMax, [NotNullWhen(true)] out byte[]? bytes)
     {
         bytes = null;
         long symbols = 0;
         foreach (char c in text) if (!IsSpace(c)) symbols++;
 
-        // Padding counts only where it completes a group of four, and then at most two characters of it.
+        // At most two trailing '=' count as padding, and only if they complete a group of four.
         int padding = 0;
         if (symbols % 4 == 0)
         {
@@ -40,7 +40,7 @@ namespace Hhs.Model.Identity;
         foreach (char c in text)
         {
             if (IsSpace(c)) continue;
-            if (digits-- == 0) break;   // only the padding counted above is left
+            if (digits-- == 0) break;   // Only the padding remains.
             int digit = Digit(c);
             if (digit < 0) return false;
             held = ((held << 6) | digit) & 0xFFFF;

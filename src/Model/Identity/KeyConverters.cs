@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>A key id as its 44 characters.</summary>
+/// <summary>Converts a <see cref="KeyId"/> to and from a JSON string of 44 Base64 characters.</summary>
 [EditorBrowsable(Never)] public sealed class KeyIdConverter : TextConverter<KeyId>
 {
     /// <inheritdoc/>
@@ -16,7 +16,7 @@ namespace Hhs.Model.Json.Converters;
     }
 }
 
-/// <summary>A public key in Base64, as payloads carry it.</summary>
+/// <summary>Converts a <see cref="PublicKey"/> to and from the Base64 string that payloads use.</summary>
 [EditorBrowsable(Never)] public sealed class PublicKeyConverter : TextConverter<PublicKey>
 {
     /// <inheritdoc/>
@@ -31,14 +31,14 @@ namespace Hhs.Model.Json.Converters;
     protected override string TextOf(PublicKey value) => value.ToBase64();
 }
 
-/// <summary>Guard that keeps secret keys out of all JSON.</summary>
+/// <summary>Prevents a <see cref="SecretKey"/> from being serialized to JSON by accident.</summary>
 [EditorBrowsable(Never)] public sealed class SecretKeyConverter : JsonConverter<SecretKey>
 {
-    /// <summary>Never reads.</summary>
+    /// <summary>Always throws, because a secret key must not be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override SecretKey Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => throw new NotSupportedException(Why);
 
-    /// <summary>Never writes.</summary>
+    /// <summary>Always throws, because a secret key must not be written to JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override void Write(Utf8JsonWriter writer, SecretKey value, JsonSerializerOptions options) => throw new NotSupportedException(Why);
 

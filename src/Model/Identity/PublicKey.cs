@@ -6,17 +6,17 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>A public key that says which suite it is for.</summary>
+/// <summary>A public key, together with the name of its signature algorithm (suite).</summary>
 /// <remarks>
-/// Shape: <c>u32 big-endian length || suite name in UTF-8 || raw key</c>. Nothing is checked about name or key: the original
-/// takes any, and whether a key is usable shows only when something is verified with it. Source: docs/protocol/identities.md#public-keys.
+/// The serialized form is <c>u32 big-endian length || suite name in UTF-8 || raw key</c>. Neither the name nor the key is validated, because the
+/// TypeScript version accepts any. An unusable key fails only when a signature is verified. Source: docs/protocol/identities.md#public-keys.
 /// </remarks>
 [JsonConverter(typeof(PublicKeyConverter))]
 public sealed class PublicKey : IEquatable<PublicKey>
 {
     private readonly byte[] _serialized;
 
-    /// <summary>Makes a key; the bytes are copied.</summary>
+    /// <summary>Creates a public key from a copy of the bytes.</summary>
     public PublicKey(string suite, ReadOnlySpan<byte> key)
     {
         Suite = suite;
@@ -25,7 +25,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
         KeyId = new(ContentHash.Of(_serialized));
     }
 
-    /// <summary>Name of the signature suite; may be one we do not know.</summary>
+    /// <summary>The name of the signature algorithm, which may be unsupported.</summary>
     public string Suite { get; }
 
     /// <summary>The raw key, of any length.</summary>
@@ -37,14 +37,14 @@ public sealed class PublicKey : IEquatable<PublicKey>
     /// <summary>The serialized form.</summary>
     public ReadOnlyMemory<byte> Serialized => _serialized;
 
-    /// <summary>The serialized form in padded Base64, as payloads carry it.</summary>
+    /// <summary>Returns the serialized key in padded Base64, which is the form used in payloads.</summary>
     public string ToBase64() => Convert.ToBase64String(_serialized);
 
-    /// <summary>Reads a serialized key that a peer sent, as laxly as the original does. Never throws.</summary>
+    /// <summary>Parses an untrusted serialized key, as leniently as the TypeScript version does. Never throws.</summary>
     /// <remarks>
-    /// A name length past the end yields a shorter name and an empty key; the name is decoded as browsers decode UTF-8 (one
-    /// leading BOM dropped, bad bytes replaced), and the key id is that of the key *encoded again*, as in the original.
-    /// Errors: <see cref="RejectCode.Malformed"/> under four bytes, <see cref="RejectCode.OverLimit"/>.
+    /// If the name's length exceeds the input, the rest becomes the name and the key is empty. The name is decoded with <see cref="BrowserUtf8"/>.
+    /// As in the TypeScript version, the key id is computed after serializing the key again, so it can differ from the hash of the input.
+    /// Errors: <see cref="RejectCode.Malformed"/> for fewer than four bytes, <see cref="RejectCode.OverLimit"/>.
     /// </remarks>
     public static bool TryDecode(ReadOnlySpan<byte> serialized, [NotNullWhen(true)] out PublicKey? key, out Reject why)
     {
@@ -60,7 +60,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
         return true;
     }
 
-    /// <summary>Reads the Base64 form that payloads carry, as laxly as the original does. Never throws.</summary>
+    /// <summary>Parses the Base64 form used in payloads, as leniently as the TypeScript version does. Never throws.</summary>
     /// <remarks>Errors: those of <see cref="TryDecode"/>, and <see cref="RejectCode.Malformed"/> for bad Base64.</remarks>
     public static bool TryDecodeBase64(ReadOnlySpan<char> text, [NotNullWhen(true)] out PublicKey? key, out Reject why)
     {
@@ -69,12 +69,12 @@ public sealed class PublicKey : IEquatable<PublicKey>
         return Reject.Refuse(RejectCode.Malformed, "public key is not Base64, or too long", out why);
     }
 
-    /// <summary>Whether the signature over the message is this key's.</summary>
-    /// <remarks>Errors: <see cref="RejectCode.Unsupported"/> for a suite we do not know, <see cref="RejectCode.BadSignature"/>.</remarks>
+    /// <summary>Returns true if the signature over the message is valid for this key.</summary>
+    /// <remarks>Errors: <see cref="RejectCode.Unsupported"/> for an unknown algorithm, <see cref="RejectCode.BadSignature"/>.</remarks>
     public bool TryVerify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature, out Reject why) =>
         TryVerify(message, signature, refusesWeak: false, out why);
 
-    /// <summary>The same; a <see cref="WeakSignature"/> is refused where the rules say so.</summary>
+    /// <summary>Verifies a signature. If <paramref name="refusesWeak"/> is true, a <see cref="WeakSignature"/> is refused too.</summary>
     internal bool TryVerify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature, bool refusesWeak, out Reject why)
     {
         why = default;
@@ -94,7 +94,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
     /// <inheritdoc/>
     public override int GetHashCode() => KeyId.GetHashCode();
 
-    /// <summary>The key id, for a log.</summary>
+    /// <summary>Returns the key id as text.</summary>
     public override string ToString() => KeyId.ToString();
 
     private static byte[] Serialize(string suite, ReadOnlySpan<byte> key)

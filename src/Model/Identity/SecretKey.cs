@@ -3,8 +3,8 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>One's own identity: an Ed25519 seed, and the public key that follows from it.</summary>
-/// <remarks>Shape: 32 bytes. Prints as its key id; only <see cref="CopySeedTo"/> gives the secret away.</remarks>
+/// <summary>The private key of a local identity: a 32-byte Ed25519 seed, and the public key derived from it.</summary>
+/// <remarks><see cref="ToString"/> returns only the key id. Only <see cref="CopySeedTo"/> reveals the secret.</remarks>
 [JsonConverter(typeof(SecretKeyConverter))]
 public sealed class SecretKey
 {
@@ -19,13 +19,13 @@ public sealed class SecretKey
     /// <summary>Length of a seed in bytes.</summary>
     public const int SeedBytes = 32;
 
-    /// <summary>The public half.</summary>
+    /// <summary>The matching public key.</summary>
     public PublicKey PublicKey { get; }
 
-    /// <summary>The name of this identity.</summary>
+    /// <summary>The id of this identity.</summary>
     public KeyId KeyId => PublicKey.KeyId;
 
-    /// <summary>Takes up a stored seed; the bytes are copied.</summary>
+    /// <summary>Restores a key from a copy of a stored seed.</summary>
     /// <exception cref="ArgumentException">The seed is not 32 bytes long.</exception>
     public static SecretKey FromSeed(ReadOnlySpan<byte> seed)
     {
@@ -33,7 +33,7 @@ public sealed class SecretKey
         return new(seed.ToArray());
     }
 
-    /// <summary>Makes a new identity.</summary>
+    /// <summary>Generates a new random key.</summary>
     public static SecretKey Generate(IRandomSource random)
     {
         var seed = new byte[SeedBytes];
@@ -41,12 +41,12 @@ public sealed class SecretKey
         return new(seed);
     }
 
-    /// <summary>The 64-byte signature over a message; the same every time.</summary>
+    /// <summary>Returns the 64-byte signature of the message. The same message always gives the same signature.</summary>
     public byte[] Sign(ReadOnlySpan<byte> message) => Ed25519.Sign(_seed, PublicKey.Key.Span, message);
 
-    /// <summary>Writes the 32 secret bytes, for storing them; the caller clears them.</summary>
+    /// <summary>Copies the 32 secret bytes so that they can be stored. The caller must clear the buffer afterwards.</summary>
     public void CopySeedTo(Span<byte> seed) => _seed.CopyTo(seed);
 
-    /// <summary>The key id: never the secret.</summary>
+    /// <summary>Returns the key id as text, never the secret.</summary>
     public override string ToString() => KeyId.ToString();
 }

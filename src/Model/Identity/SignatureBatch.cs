@@ -4,12 +4,13 @@ using System.Security.Cryptography;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>Batch verification of Ed25519 signatures: one equation judges many, for a fraction of what each costs alone.</summary>
+/// <summary>Batch verification of Ed25519 signatures, which is several times faster than verifying each signature separately.</summary>
 /// <remarks>
-/// ZIP-215 accepts a signature exactly when [8]([S]B - [k]A - R) = 0. The batch adds these differences up, each times a weight of 128 bits,
-/// and what belongs to one key is one product. If all are good the sum is zero. If one is bad it is zero for one choice of weights in 2^128,
-/// and the weights are a hash of the whole batch, which nobody can choose freely. So a yes is ZIP-215's yes to each; a no says only that one
-/// of them is bad. Source: ZIP-215; Bernstein, Duif, Lange, Schwabe, Yang, "High-speed high-security signatures" (2011), section 5.
+/// ZIP-215 accepts a signature exactly when [8]([S]B - [k]A - R) = 0. The batch sums these differences, each multiplied by a 128-bit weight,
+/// and combines all terms of one key into one product. If all signatures are valid, the sum is zero. If a signature is invalid, the sum is zero
+/// with probability 2^-128, because the weights are a hash of the whole batch and an attacker cannot choose them.
+/// So success means that ZIP-215 accepts every signature. Failure does not say which signature is invalid.
+/// Source: ZIP-215; Bernstein, Duif, Lange, Schwabe, Yang, "High-speed high-security signatures" (2011), section 5.
 /// </remarks>
 internal sealed class SignatureBatch
 {
@@ -22,8 +23,8 @@ internal sealed class SignatureBatch
     /// <summary>How many signatures are in the batch.</summary>
     public int Count => _signed.Count;
 
-    /// <summary>Adds a signature; false for one that no message has: the key is of another suite, or a part is no point or scalar.</summary>
-    /// <remarks>Where the rules refuse a <see cref="WeakSignature"/>, the caller keeps it out.</remarks>
+    /// <summary>Adds a signature to the batch. Returns false if the key is not Ed25519, or if the key or signature is malformed.</summary>
+    /// <remarks>If the object's rules refuse a <see cref="WeakSignature"/>, the caller must check for it first.</remarks>
     public bool TryAdd(PublicKey key, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         if (signature.Length != 64 || !Zip215.IsScalar(signature[32..])) return false;
@@ -40,7 +41,7 @@ internal sealed class SignatureBatch
         return true;
     }
 
-    /// <summary>Whether all signatures in the batch are good.</summary>
+    /// <summary>Returns true if all signatures in the batch are valid.</summary>
     public bool Verify()
     {
         var sum = new WeightedSum(_signed.Count + _keyPoints.Count + 1);
@@ -59,11 +60,11 @@ internal sealed class SignatureBatch
             sum.Add(r, z);
         }
         for (int i = 0; i < ofKeys.Length; i++) sum.Add(_keyPoints[i], ofKeys[i] % Zip215.L);
-        sum.Add(EdwardsPoint.Base, Zip215.L - (ofBase % Zip215.L));   // -B as often
+        sum.Add(EdwardsPoint.Base, Zip215.L - (ofBase % Zip215.L));   // Subtract the base point B, multiplied by the weighted sum of all S.
         return sum.Total().Double().Double().Double().IsIdentity;
     }
 
-    // k is a hash over R, A and the message, so this covers all that the equation is about.
+    // Derives the seed of the weights. Each k is a hash of R, A and the message, so hashing k and S covers every input of the equation.
     private void Seed(Span<byte> seed)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512);

@@ -1,20 +1,20 @@
 namespace Hhs.Model.Identity;
 
-/// <summary>Ed25519 signatures that ZIP-215 lets pass and stricter rules refuse: with keys of small order, or points in a second spelling.</summary>
+/// <summary>Detects Ed25519 signatures that ZIP-215 accepts but stricter rules refuse: keys of small order, and non-canonical point encodings.</summary>
 /// <remarks>
-/// Under a key of small order one signature fits any message. No honest key or signature is concerned. All of it shows in the bytes, without arithmetic.
-/// Source: docs/protocol/identities.md#verification; RFC 8032 section 5.1.3.
+/// With a key of small order, one signature is valid for every message. Honestly generated keys and signatures are never weak.
+/// The checks only compare bytes. Source: docs/protocol/identities.md#verification; RFC 8032 section 5.1.3.
 /// </remarks>
 internal static class WeakSignature
 {
-    /// <summary>Whether stricter rules refuse the signature, whatever the message.</summary>
+    /// <summary>Returns true if the stricter rules refuse this key or signature for every message.</summary>
     public static bool Is(ReadOnlySpan<byte> key, ReadOnlySpan<byte> signature)
     {
         if (key.Length != 32 || signature.Length != 64) return false;
         return !IsCanonical(key) || HasSmallOrder(key) || !IsCanonical(signature[..32]);
     }
 
-    // A point is its y, with the sign of x in the highest bit. That of x = 0 is 0, and only y = 1 and y = -1 have that x.
+    // A point is encoded as y, with the sign of x in the highest bit. That bit must be 0 if x = 0, which happens only for y = 1 and y = -1.
     private static bool IsCanonical(ReadOnlySpan<byte> point) =>
         IsBelowPrime(point) && (point[31] >> 7 == 0 || !(HasY(point, SmallOrderY[..32]) || HasY(point, SmallOrderY[32..64])));
 
@@ -26,10 +26,10 @@ internal static class WeakSignature
 
     private static bool HasY(ReadOnlySpan<byte> point, ReadOnlySpan<byte> y) => (point[31] & 0x7F) == y[31] && point[..31].SequenceEqual(y[..31]);
 
-    // p = 2^255 - 19.
+    // Returns true if y is less than p = 2^255 - 19.
     private static bool IsBelowPrime(ReadOnlySpan<byte> point) => point[0] < 0xED || (point[31] & 0x7F) != 0x7F || point[1..31].ContainsAnyExcept((byte)0xFF);
 
-    // y of the eight points whose order divides 8, little-endian: 1, -1, 0, and the two of order 8, which differ in their sign alone.
+    // The little-endian y coordinates of the eight points whose order divides 8: 1, -1, 0, and two values of order 8 that negate each other.
     private static ReadOnlySpan<byte> SmallOrderY =>
     [
         0x01, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00,

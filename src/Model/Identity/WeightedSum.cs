@@ -2,22 +2,22 @@ using System.Numerics;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>Multi-scalar multiplication by Pippenger's buckets: the sum of many points, each so many times.</summary>
+/// <summary>Computes a sum of curve points, each multiplied by a scalar, with Pippenger's bucket method.</summary>
 /// <remarks>
-/// The factors are cut into digits of a few bits. For one digit's place, the points with the same digit are added into one bucket; the sum of
-/// all buckets, each times its digit, takes two additions a bucket. On public data: its time depends on the factors.
-/// Source: Pippenger, "On the evaluation of powers and related problems" (1976).
+/// Each scalar is split into digits of a few bits. For each digit position, the points with the same digit are added into one bucket.
+/// Summing all buckets, each multiplied by its digit, then takes two additions per bucket. Use it only on public data, because
+/// the running time depends on the scalars. Source: Pippenger, "On the evaluation of powers and related problems" (1976).
 /// </remarks>
 internal sealed class WeightedSum
 {
     private readonly int _width;
     private readonly EdwardsPoint[] _points;
     private readonly EdwardsPoint.Addend[] _addends;
-    private readonly sbyte[] _digits;   // by place, then by point: one place is read at a time
+    private readonly sbyte[] _digits;   // Ordered by digit position and then by point, because Total reads one position at a time.
     private int _count;
     private int _places;
 
-    /// <summary>A sum of at most so many terms.</summary>
+    /// <summary>Creates an empty sum with capacity for <paramref name="termsMax"/> terms.</summary>
     public WeightedSum(int termsMax)
     {
         _width = termsMax switch { < 32 => 4, < 128 => 5, < 400 => 6, _ => 7 };
@@ -27,7 +27,7 @@ internal sealed class WeightedSum
 
     private int PlacesMax => (FactorBits / _width) + 1;
 
-    /// <summary>Adds a point, a number of times that is below 2^253.</summary>
+    /// <summary>Adds the point multiplied by <paramref name="times"/>, which must be below 2^253.</summary>
     public void Add(in EdwardsPoint point, BigInteger times)
     {
         Span<byte> bytes = stackalloc byte[FactorBits / 8];
@@ -45,7 +45,7 @@ internal sealed class WeightedSum
         _addends[_count++] = point.ToAddend();
     }
 
-    /// <summary>The sum of all.</summary>
+    /// <summary>Computes the sum of all terms.</summary>
     public EdwardsPoint Total()
     {
         var buckets = new EdwardsPoint[(1 << (_width - 1)) + 1];
@@ -69,7 +69,7 @@ internal sealed class WeightedSum
         return total;
     }
 
-    // n * b[n] + ... + 1 * b[1]: the highest bucket is in each of the n partial sums, the lowest in one.
+    // Computes n * b[n] + ... + 1 * b[1] by adding up running sums. Bucket i is contained in i of the running sums.
     private static EdwardsPoint SumOf(EdwardsPoint[] buckets, bool[] isFilled)
     {
         EdwardsPoint partial = EdwardsPoint.Identity, sum = EdwardsPoint.Identity;

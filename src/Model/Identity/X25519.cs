@@ -2,14 +2,14 @@ using Hhs.Model.Identity.Providers;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>X25519 key agreement (RFC 7748), from the same library as Ed25519.</summary>
-/// <remarks>Scalars and points have 32 bytes. Errors: <see cref="ArgumentException"/> for another length.</remarks>
+/// <summary>X25519 key agreement (RFC 7748). It uses the same library as Ed25519.</summary>
+/// <remarks>Scalars and points must have 32 bytes. Other lengths cause an <see cref="ArgumentException"/>.</remarks>
 [EditorBrowsable(Never)] public static class X25519
 {
-    /// <summary>Length of scalars, public keys and shared secrets.</summary>
+    /// <summary>The length of scalars, public keys and shared secrets, in bytes.</summary>
     public const int SizeBytes = 32;
 
-    /// <summary>The public key of a secret scalar.</summary>
+    /// <summary>Returns the public key that belongs to a secret scalar.</summary>
     public static byte[] PublicKeyOf(ReadOnlySpan<byte> scalar)
     {
         var key = new byte[SizeBytes];
@@ -17,7 +17,9 @@ namespace Hhs.Model.Identity;
         return key;
     }
 
-    /// <summary>The secret shared with the holder of a public key; false when it would be all zero (a peer's key of low order).</summary>
+    /// <summary>
+    /// Computes the secret shared with the owner of a public key. Returns false if the secret is all zero, which happens for a public key of low order.
+    /// </summary>
     /// <remarks>Source: RFC 7748 section 6.1; docs/protocol/handshake.md#key-agreement.</remarks>
     public static bool TryAgree(ReadOnlySpan<byte> scalar, ReadOnlySpan<byte> publicKey, Span<byte> shared)
     {

@@ -3,11 +3,11 @@ using System.Security.Cryptography;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>The exact verdict on an Ed25519 signature: the rules of ZIP-215, which every replica must agree on.</summary>
+/// <summary>Verifies an Ed25519 signature exactly by the rules of ZIP-215, so that all replicas reach the same result.</summary>
 /// <remarks>
-/// A and R are decoded with y of p and above allowed; S must be below L; k = SHA-512(R || A || message) over the bytes as they
-/// came; accepted exactly when [8][S]B = [8]R + [8][k]A. This is the one primitive written here because no library at hand has
-/// it. All inputs are public, so it need not run in constant time; a hostile peer can force it, so it must be quick.
+/// A and R may have a y of p or more, S must be below L, and k = SHA-512(R || A || message) is computed over the received bytes.
+/// The signature is valid exactly when [8][S]B = [8]R + [8][k]A. This algorithm is implemented in this project because no available library has it.
+/// All inputs are public, so it need not run in constant time. It must be fast, because a hostile peer can force it to run.
 /// Source: ZIP-215; docs/protocol/identities.md#verification.
 /// </remarks>
 internal static class Zip215
@@ -18,21 +18,21 @@ internal static class Zip215
         if (!IsScalar(signature[32..])) return false;
         if (!EdwardsPoint.TryDecode(publicKey, out var a) || !EdwardsPoint.TryDecode(signature[..32], out var r)) return false;
 
-        // k modulo L instead of k: on the part of A that has small order they may differ, and the factor 8 removes that part.
+        // Reducing k modulo L changes [k]A only by a point of small order, which the factor 8 removes.
         var k = HashToScalar(signature[..32], publicKey, message) % L;
         var s = new BigInteger(signature[32..], isUnsigned: true);
         var difference = SubtractProducts(s, k, a).Subtract(r.ToAddend());
         return difference.Double().Double().Double().IsIdentity;
     }
 
-    /// <summary>Whether 32 little-endian bytes are below L, the order of B: the one spelling that S may have.</summary>
+    /// <summary>Returns true if the 32 little-endian bytes are below L, the order of the base point. A signature's S must meet this condition.</summary>
     public static bool IsScalar(ReadOnlySpan<byte> s)
     {
         for (int i = 31; i >= 0; i--) if (s[i] != OrderBytes[i]) return s[i] < OrderBytes[i];
         return false;
     }
 
-    /// <summary>SHA-512(R || A || message), the 64 bytes of k.</summary>
+    /// <summary>Writes the 64 bytes of SHA-512(R || A || message) to <paramref name="k"/>.</summary>
     public static void Hash(ReadOnlySpan<byte> r, ReadOnlySpan<byte> a, ReadOnlySpan<byte> message, Span<byte> k)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512);
@@ -49,7 +49,7 @@ internal static class Zip215
         return new(digest, isUnsigned: true);
     }
 
-    // [s]B - [k]A by Straus: one run of doublings for both, each scalar in a signed sliding-window form (NAF).
+    // Computes [s]B - [k]A with Straus's method. Both products share the doublings, and each scalar is in windowed non-adjacent form (NAF).
     private static EdwardsPoint SubtractProducts(BigInteger s, BigInteger k, in EdwardsPoint a)
     {
         Span<sbyte> ofS = stackalloc sbyte[NafLength], ofK = stackalloc sbyte[NafLength];
@@ -71,7 +71,7 @@ internal static class Zip215
         return sum;
     }
 
-    // P, 3P, 5P, ...
+    // Returns P, 3P, 5P and so on.
     private static EdwardsPoint.Addend[] OddMultiples(in EdwardsPoint p, int count)
     {
         var multiples = new EdwardsPoint.Addend[count];
@@ -86,7 +86,7 @@ internal static class Zip215
         return multiples;
     }
 
-    // Digits are odd and below 2^(width-1) in size, or zero; after an odd digit come width-1 zeros.
+    // Writes the scalar in non-adjacent form. Each digit is zero, or odd with a magnitude below 2^(width-1). An odd digit is followed by width-1 zeros.
     private static void WriteNaf(BigInteger scalar, int width, Span<sbyte> digits)
     {
         Span<byte> bytes = stackalloc byte[NafLength / 8];
@@ -103,7 +103,7 @@ internal static class Zip215
         }
     }
 
-    /// <summary>Some bits of a little-endian number, at most 16; those past its end are 0.</summary>
+    /// <summary>Returns up to 16 bits of a little-endian number, starting at bit <paramref name="at"/>. Bits past the end are 0.</summary>
     public static int Bits(ReadOnlySpan<byte> bytes, int at, int count)
     {
         int held = 0;
@@ -111,7 +111,7 @@ internal static class Zip215
         return (held >> (at & 7)) & ((1 << count) - 1);
     }
 
-    // A scalar below L has 253 bits; the rest takes the last carry, and makes whole bytes.
+    // A scalar below L has 253 bits. The extra bits hold the last carry, and round the length up to whole bytes.
     private const int NafLength = 264;
     private const int KeyWindow = 5;
     private const int BaseWindow = 8;
@@ -123,7 +123,7 @@ internal static class Zip215
         0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x10,
     ];
 
-    /// <summary>The order of B.</summary>
+    /// <summary>The order of the base point B.</summary>
     public static readonly BigInteger L = new(OrderBytes, isUnsigned: true);
 
     private static readonly EdwardsPoint.Addend[] OfBase = OddMultiples(EdwardsPoint.Base, 1 << (BaseWindow - 2));

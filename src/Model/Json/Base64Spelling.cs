@@ -2,10 +2,14 @@ using System.Buffers.Text;
 
 namespace Hhs.Model.Json;
 
-/// <summary>Canonical Base64: some bytes have several spellings, since a decoder skips white space and need not look at spare bits.</summary>
+/// <summary>
+/// Checks that Base64 text is canonical. Several texts can decode to the same bytes, because decoders skip white space and may ignore spare bits.
+/// </summary>
 internal static class Base64Spelling
 {
-    /// <summary>Whether text that has been decoded to these bytes is what encoding them gives. Only its length and its last four digits can differ.</summary>
+    /// <summary>
+    /// Returns true if encoding <paramref name="decoded"/> reproduces the text that it was decoded from. Only the length and the last four digits can differ.
+    /// </summary>
     public static bool IsCanonical(ReadOnlySpan<byte> text, ReadOnlySpan<byte> decoded)
     {
         if (Base64.GetMaxEncodedToUtf8Length(decoded.Length) != text.Length) return false;

@@ -2,30 +2,34 @@ using System.Diagnostics;
 
 namespace Hhs.Model.Json;
 
-/// <summary>The canonical text of a literal, which hashes and signatures are taken over.</summary>
+/// <summary>Writes canonical JSON: the one exact text of a value over which hashes and signatures are computed.</summary>
 /// <remarks>
-/// No white space; keys in ordinal order; in strings only <c>"</c> and <c>\</c> escaped; numbers as ECMAScript prints them;
-/// arrays in the *string* order of their indices (0, 1, 10, 11, 2, ...). Not what System.Text.Json writes, and RFC 8785 only in one <see cref="Spelling"/>.
-/// Source: docs/protocol/canonical-text.md#the-text.
+/// There is no white space, and keys are in ordinal order. Strings escape only <c>"</c> and <c>\</c>. Numbers are formatted as in ECMAScript.
+/// Array items are ordered by their indexes compared as strings (0, 1, 10, 11, 2, ...). So the text differs from System.Text.Json and from RFC 8785.
+/// Objects that follow newer TypeScript versions use RFC 8785 instead. Source: docs/protocol/canonical-text.md#the-text.
 /// </remarks>
 public static class CanonicalJson
 {
-    /// <summary>The canonical text as UTF-8 in a new array.</summary>
+    /// <summary>Returns the canonical JSON as UTF-8 in a new array.</summary>
     public static byte[] Write(Literal literal) => Write(literal, Spelling.Ours);
 
-    /// <summary>The text in a spelling.</summary>
+    /// <summary>Returns the given form of canonical JSON as UTF-8 in a new array.</summary>
     internal static byte[] Write(Literal literal, Spelling spelling) => InScratch(literal, FormOf(spelling)).ToArray();
 
-    /// <summary>Appends the canonical text to a buffer.</summary>
+    /// <summary>Appends the canonical JSON to a buffer.</summary>
     public static void Write(Literal literal, JsonBuffer to) => Write(literal, to, Form.Former);
 
-    /// <summary>SHA-256 of the canonical text.</summary>
+    /// <summary>Returns the SHA-256 hash of the canonical JSON.</summary>
     public static ContentHash Hash(Literal literal) => Hash(literal, Spelling.Ours);
 
-    /// <summary>SHA-256 of the text in a spelling.</summary>
+    /// <summary>Returns the SHA-256 hash of the given form of canonical JSON.</summary>
     internal static ContentHash Hash(Literal literal, Spelling spelling) => ContentHash.Of(InScratch(literal, FormOf(spelling)));
 
-    /// <summary>Whether a hash is that of a literal, in a spelling or in what is taken with it; null for either, as of what was judged before.</summary>
+    /// <summary>Returns true if the hash matches the literal in the given form of canonical JSON.</summary>
+    /// <remarks>
+    /// The two TypeScript forms also accept each other's hash if the literal has escapes.
+    /// Null accepts every form, as for entries that were already validated.
+    /// </remarks>
     internal static bool IsHashOf(ContentHash hash, Literal literal, Spelling? spelling = null)
     {
         if (Hash(literal, spelling ?? Spelling.Ours) == hash) return true;
@@ -34,7 +38,7 @@ public static class CanonicalJson
         return Hash(literal, spelling == Spelling.Rfc8785 ? Spelling.D3c0937 : Spelling.Rfc8785) == hash;
     }
 
-    /// <summary>The text in one of its forms, valid until this thread writes the next.</summary>
+    /// <summary>Writes the text into a per-thread buffer. The result is valid only until the thread's next call.</summary>
     internal static ReadOnlySpan<byte> InScratch(Literal literal, Form form)
     {
         var buffer = _scratch ??= new JsonBuffer();
@@ -45,7 +49,7 @@ public static class CanonicalJson
 
     private static Form FormOf(Spelling spelling) => spelling == Spelling.Rfc8785 ? Form.Rfc8785 : Form.Former;
 
-    /// <summary>Appends the text in one of its forms: they differ in the order of arrays and in the escapes.</summary>
+    /// <summary>Appends the text in the given form. The forms differ in the order of array items and in escapes.</summary>
     internal static void Write(Literal literal, JsonBuffer to, Form form)
     {
         switch (literal)
@@ -67,7 +71,7 @@ public static class CanonicalJson
         else JsonText.WriteString(text, to, hasShortEscapes: form == Form.Rfc8785);
     }
 
-    /// <summary>Appends a string with its quotes.</summary>
+    /// <summary>Appends a quoted string, escaping only quotes and backslashes.</summary>
     internal static void WriteString(ReadOnlySpan<char> text, JsonBuffer to)
     {
         to.Add((byte)'"');
@@ -115,7 +119,7 @@ public static class CanonicalJson
         to.Add((byte)']');
     }
 
-    /// <summary>Items of an array in their own order, from that in which they are written.</summary>
+    /// <summary>Restores the natural order of array items that were read in canonical order (0, 1, 10, 11, 2, ...).</summary>
     internal static Literal[] InOwnOrder(IReadOnlyList<Literal> written)
     {
         var items = new Literal[written.Count];
@@ -124,8 +128,8 @@ public static class CanonicalJson
         return items;
     }
 
-    // The original sorts index *strings*, so 10 comes between 1 and 2. The walk over the decimal tree:
-    // first child (append a 0), else next sibling, else the nearest ancestor's next sibling.
+    // Returns the next index when indexes are sorted as strings, as the TypeScript version did, so that 10 comes between 1 and 2. This walks
+    // the tree of decimal digits: to the first child (append a 0), else to the next sibling, else to the nearest ancestor's next sibling.
     private static int NextInStringOrder(int index, int length)
     {
         if ((long)index * 10 < length) return index * 10;
@@ -133,7 +137,7 @@ public static class CanonicalJson
         return index + 1;
     }
 
-    /// <summary>Form of the text: canonical in one of its two spellings, or as it travels and is stored.</summary>
+    /// <summary>The output format: one of the two forms of canonical JSON, or the ordinary JSON that is sent and stored.</summary>
     internal enum Form
     {
         /// <summary>See <see cref="Spelling.Ours"/>.</summary>

@@ -2,14 +2,14 @@ using System.Text.Json;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>Field names in JSON, by the options that it is written with.</summary>
-/// <param name="options">Whose naming policy counts.</param>
+/// <summary>Reads the fields of a JSON object for a converter, applying the serializer's naming policy and case sensitivity.</summary>
+/// <param name="options">The serializer options to apply.</param>
 [EditorBrowsable(Never)] public readonly struct FieldNames(JsonSerializerOptions options)
 {
-    /// <summary>The name of a field that C# calls this.</summary>
+    /// <summary>Returns the JSON field name for a C# property name.</summary>
     public string this[string name] => options.PropertyNamingPolicy?.ConvertName(name) ?? name;
 
-    /// <summary>What a field holds; null for nothing.</summary>
+    /// <summary>Returns the value of the field for a C# property name, or null if the field is missing.</summary>
     public Literal? Find(Literal.Map map, string name)
     {
         string called = this[name];
@@ -21,24 +21,24 @@ namespace Hhs.Model.Json.Converters;
         return null;
     }
 
-    /// <summary>What a field holds.</summary>
-    /// <exception cref="JsonException">Nothing, or something else.</exception>
+    /// <summary>Returns the value of a required field.</summary>
+    /// <exception cref="JsonException">The field is missing or has another type.</exception>
     public T Get<T>(Literal.Map map, string name) where T : Literal =>
         As<T>(Find(map, name) ?? throw new JsonException($"'{this[name]}' is missing"), $"a literal {typeof(T).Name} as '{this[name]}'");
 
-    /// <summary>The text that a field holds.</summary>
-    /// <exception cref="JsonException">Nothing, or something else.</exception>
+    /// <summary>Returns the value of a required string field.</summary>
+    /// <exception cref="JsonException">The field is missing or is not a string.</exception>
     public string Text(Literal.Map map, string name) => Get<Literal.String>(map, name).Value;
 
-    /// <summary>The id that a field holds.</summary>
-    /// <exception cref="JsonException">Nothing, or something else.</exception>
+    /// <summary>Returns the value of a required field that holds a hash.</summary>
+    /// <exception cref="JsonException">The field is missing or is not a hash.</exception>
     public ContentHash Hash(Literal.Map map, string name) =>
         ContentHash.TryParse(Text(map, name), out var hash)
             ? hash
             : throw new JsonException($"'{this[name]}' is not an id: 44 characters of padded Base64 expected");
 
-    /// <summary>The whole number, from 0 up, that a field holds.</summary>
-    /// <exception cref="JsonException">Nothing, or something else.</exception>
+    /// <summary>Returns the value of a required field that holds a non-negative integer.</summary>
+    /// <exception cref="JsonException">The field is missing or is not such an integer.</exception>
     public int Whole(Literal.Map map, string name)
     {
         double number = Get<Literal.Number>(map, name).Value;

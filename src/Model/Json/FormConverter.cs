@@ -3,16 +3,16 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>A value that a serializer cannot put together from its parts, as plain JSON, by way of a <see cref="Literal"/>.</summary>
-/// <remarks>Errors: <see cref="JsonException"/> says what is wrong or missing.</remarks>
-/// <typeparam name="T">The type.</typeparam>
+/// <summary>Base class of JSON converters that convert through a <see cref="Literal"/>, for types that the serializer cannot construct itself.</summary>
+/// <remarks>Invalid input causes a <see cref="JsonException"/> that says which part is wrong or missing.</remarks>
+/// <typeparam name="T">The type to convert.</typeparam>
 [EditorBrowsable(Never)] public abstract class FormConverter<T> : JsonConverter<T> where T : class
 {
-    /// <summary>The value as a literal.</summary>
+    /// <summary>Converts the value to a literal.</summary>
     protected abstract Literal ToLiteral(T value, FieldNames names);
 
-    /// <summary>The value that a literal stands for.</summary>
-    /// <exception cref="JsonException">It stands for none.</exception>
+    /// <summary>Converts a literal back to a value.</summary>
+    /// <exception cref="JsonException">The literal does not describe a valid value.</exception>
     protected abstract T FromLiteral(Literal literal, FieldNames names);
 
     /// <inheritdoc/>
@@ -24,14 +24,14 @@ namespace Hhs.Model.Json.Converters;
         LiteralText.Write(writer, ToLiteral(value, new(options)));
 }
 
-/// <summary>A list of tuples as a list of plain objects: a serializer makes empty ones of them.</summary>
-/// <typeparam name="T">The tuple.</typeparam>
+/// <summary>Converts a list of tuples to and from an array of JSON objects. By default, the serializer would write each tuple as an empty object.</summary>
+/// <typeparam name="T">The tuple type.</typeparam>
 [EditorBrowsable(Never)] public abstract class TuplesConverter<T> : FormConverter<IReadOnlyList<T>>
 {
-    /// <summary>The object for a tuple.</summary>
+    /// <summary>Converts a tuple to a JSON object.</summary>
     protected abstract Literal.Map ToMap(T tuple, FieldNames names);
 
-    /// <summary>The tuple of an object.</summary>
+    /// <summary>Converts a JSON object to a tuple.</summary>
     /// <exception cref="JsonException">A part is missing or of another type.</exception>
     protected abstract T FromMap(Literal.Map map, FieldNames names);
 

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>Elements of a set with their hashes.</summary>
+/// <summary>Converts a list of set elements with their hashes to and from an array of JSON objects.</summary>
 [EditorBrowsable(Never)] public sealed class HashedElementsConverter : TuplesConverter<(ContentHash Hash, Literal Element)>
 {
     /// <inheritdoc/>

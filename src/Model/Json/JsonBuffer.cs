@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Hhs.Model.Json;
 
-/// <summary>A growing byte buffer that JSON is written into; kept and reused by whoever writes often.</summary>
+/// <summary>A growable byte buffer for writing JSON. Frequent writers can clear and reuse one instance.</summary>
 public sealed class JsonBuffer
 {
     private byte[] _bytes = new byte[512];
@@ -11,27 +11,27 @@ public sealed class JsonBuffer
     /// <summary>Number of bytes written.</summary>
     public int Length { get; private set; }
 
-    /// <summary>What has been written, valid until the next write.</summary>
+    /// <summary>The bytes written so far. The span is valid until the next write.</summary>
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, Length);
 
-    /// <summary>What has been written, as memory, valid until the next write.</summary>
+    /// <summary>The bytes written so far. The memory is valid until the next write.</summary>
     public ReadOnlyMemory<byte> WrittenMemory => _bytes.AsMemory(0, Length);
 
-    /// <summary>Forgets what was written and, if the buffer grew past 1 MiB, the memory too.</summary>
+    /// <summary>Empties the buffer. If the buffer has grown beyond 1 MiB, its memory is released too.</summary>
     public void Clear()
     {
         Length = 0;
         if (_bytes.Length > KeptBytesMax) _bytes = new byte[512];
     }
 
-    /// <summary>Room for at least so many bytes; follow with <see cref="Advance"/>.</summary>
+    /// <summary>Returns a span with space for at least <paramref name="bytes"/> more bytes. Call <see cref="Advance"/> after writing to it.</summary>
     public Span<byte> Room(int bytes)
     {
         if (_bytes.Length - Length < bytes) Array.Resize(ref _bytes, Math.Max(_bytes.Length * 2, Length + bytes));
         return _bytes.AsSpan(Length);
     }
 
-    /// <summary>Counts bytes put into <see cref="Room"/> as written.</summary>
+    /// <summary>Marks bytes that were written to the span from <see cref="Room"/> as part of the content.</summary>
     public void Advance(int bytes) => Length += bytes;
 
     /// <summary>Writes one byte.</summary>
@@ -41,17 +41,17 @@ public sealed class JsonBuffer
         Length++;
     }
 
-    /// <summary>Writes bytes as they are.</summary>
+    /// <summary>Writes the bytes unchanged.</summary>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         bytes.CopyTo(Room(bytes.Length));
         Length += bytes.Length;
     }
 
-    /// <summary>Writes UTF-8; a lone surrogate comes out as U+FFFD (EF BF BD).</summary>
+    /// <summary>Writes the text as UTF-8. A lone surrogate becomes U+FFFD (EF BF BD).</summary>
     public void AddUtf8(ReadOnlySpan<char> text)
     {
-        // The worst case is three times what most texts need.
+        // Measure long texts exactly, because the worst-case estimate is three times the usual size.
         int bytes = text.Length < JsonText.LongString ? Encoding.UTF8.GetMaxByteCount(text.Length) : Encoding.UTF8.GetByteCount(text) + SpareBytes;
         Length += Encoding.UTF8.GetBytes(text, Room(bytes));
     }
@@ -63,7 +63,7 @@ public sealed class JsonBuffer
         Length += written;
     }
 
-    private const int SpareAfterBase64 = 64;   // for what follows long bytes, which would else double the buffer
-    private const int SpareBytes = 1_024;   // for what follows a long text, which would else double the buffer
+    private const int SpareAfterBase64 = 64;   // Extra capacity, so that a few bytes after long Base64 data do not double the buffer.
+    private const int SpareBytes = 1_024;   // Extra capacity, so that a few bytes after a long text do not double the buffer.
     private const int KeptBytesMax = 1 << 20;
 }

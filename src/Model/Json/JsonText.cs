@@ -1,19 +1,19 @@
 namespace Hhs.Model.Json;
 
-/// <summary>The JSON text of a literal as it travels and is stored: arrays in natural order, RFC 8259 escapes.</summary>
-/// <remarks>One literal has one text (keys in ordinal order), which <see cref="LiteralReader"/> reads back to the same literal.</remarks>
+/// <summary>Writes a literal as the ordinary JSON (RFC 8259) that is sent and stored. Hashes use <see cref="CanonicalJson"/> instead.</summary>
+/// <remarks>Keys are in ordinal order, so each literal has exactly one text. <see cref="LiteralReader"/> parses that text back to an equal literal.</remarks>
 [EditorBrowsable(Never)] public static class JsonText
 {
-    /// <summary>The text as UTF-8 in a new array.</summary>
+    /// <summary>Returns the JSON as UTF-8 in a new array.</summary>
     public static byte[] Write(Literal literal) => CanonicalJson.InScratch(literal, CanonicalJson.Form.Stored).ToArray();
 
-    /// <summary>Appends the text to a buffer.</summary>
+    /// <summary>Appends the JSON to a buffer.</summary>
     public static void Write(Literal literal, JsonBuffer to) => CanonicalJson.Write(literal, to, CanonicalJson.Form.Stored);
 
-    /// <summary>Appends a string with its quotes.</summary>
+    /// <summary>Appends a quoted and escaped JSON string.</summary>
     public static void WriteString(ReadOnlySpan<char> text, JsonBuffer to) => WriteString(text, to, hasShortEscapes: false);
 
-    /// <summary>The same, with the two-letter escapes of RFC 8785 if wanted.</summary>
+    /// <summary>Appends a quoted JSON string. If <paramref name="hasShortEscapes"/> is true, uses the short escapes of RFC 8785, such as <c>\n</c>.</summary>
     internal static void WriteString(ReadOnlySpan<char> text, JsonBuffer to, bool hasShortEscapes)
     {
         if (!HasEscapes(text))
@@ -39,8 +39,8 @@ namespace Hhs.Model.Json;
         to.Add((byte)'"');
     }
 
-    /// <summary>Whether a string is written with other escapes than those of <c>"</c> and <c>\</c>.</summary>
-    /// <remarks>Only keys can hold lone surrogates; they travel as escapes, as the original's JSON.stringify sends them.</remarks>
+    /// <summary>Returns true if the string has a control character or a lone surrogate, both of which must be escaped.</summary>
+    /// <remarks>Only map keys can contain lone surrogates. They are sent as escapes, as JavaScript's JSON.stringify does.</remarks>
     internal static bool HasEscapes(ReadOnlySpan<char> text)
     {
         if (text.Length >= LongString) return text.ContainsAnyInRange('\0', '\x1f') || Surrogates.FirstLone(text) >= 0;
@@ -48,7 +48,9 @@ namespace Hhs.Model.Json;
         return Surrogates.FirstLone(text) >= 0;
     }
 
-    /// <summary>Length from which a string is searched with vectors. That code has to be compiled first, which a short process would notice.</summary>
+    /// <summary>
+    /// The string length from which vectorized searches are used. That code must first be JIT-compiled, which would slow down a short-lived process.
+    /// </summary>
     internal const int LongString = 4_096;
 
     private const string ShortEscaped = "\b\t\n\f\r";

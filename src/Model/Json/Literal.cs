@@ -6,12 +6,12 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Json;
 
-/// <summary>A value that may stand in a payload: boolean, finite number, string, array or map. There is no null.</summary>
-/// <remarks>Immutable and compared by content. Source: docs/protocol/canonical-text.md#literals.</remarks>
+/// <summary>A JSON value without null: a boolean, a finite number, a string, an array or a map. Payloads are made of literals.</summary>
+/// <remarks>Literals are immutable and are compared by content. Source: docs/protocol/canonical-text.md#literals.</remarks>
 [JsonConverter(typeof(LiteralConverter<Literal>))]
 public abstract class Literal : IEquatable<Literal>
 {
-    private Literal() { }   // closed: the five kinds below are all there are
+    private Literal() { }   // The constructor is private, so that the five nested classes are the only kinds.
 
     /// <summary>True or false.</summary>
     [JsonConverter(typeof(LiteralConverter<Boolean>))]
@@ -35,7 +35,7 @@ public abstract class Literal : IEquatable<Literal>
         public override int GetHashCode() => Value ? 1 : 0;
     }
 
-    /// <summary>A finite IEEE-754 double; negative zero is held as zero, since the two have one canonical text.</summary>
+    /// <summary>A finite IEEE 754 double. Negative zero becomes zero, because both have the same canonical JSON.</summary>
     [JsonConverter(typeof(LiteralConverter<Number>))]
     public sealed class Number : Literal
     {
@@ -57,23 +57,28 @@ public abstract class Literal : IEquatable<Literal>
         public override int GetHashCode() => Value.GetHashCode();
     }
 
-    /// <summary>Well-formed text: a lone surrogate becomes U+FFFD when the literal is made, so one hash has one stored form.</summary>
+    /// <summary>
+    /// A well-formed string. Lone surrogates are replaced by U+FFFD on construction, so that strings with the same hash are stored identically.
+    /// </summary>
     [JsonConverter(typeof(LiteralConverter<String>))]
     public sealed class String : Literal
     {
-        private readonly object _value;   // the text, or the bytes that it is the Base64 of
+        private readonly object _value;   // Either the string, or the bytes whose Base64 encoding is the string.
 
         /// <summary>Wraps a text, replacing lone surrogates by U+FFFD.</summary>
         /// <exception cref="ArgumentNullException">The text is null.</exception>
         public String(string value) => _value = Surrogates.Replace(value ?? throw Null(nameof(value)));
 
-        /// <summary>Base64 of bytes, which become the literal's own. For an attachment's piece, whose text is seldom needed.</summary>
+        /// <summary>
+        /// Creates the Base64 string of the bytes without encoding them yet, and takes ownership of the array.
+        /// Used for attachment pieces, whose text is rarely needed.
+        /// </summary>
         internal String(byte[] bytes) => _value = bytes;
 
         /// <summary>The value, well-formed UTF-16.</summary>
         public string Value => _value as string ?? Convert.ToBase64String((byte[])_value);
 
-        /// <summary>The bytes that it was made from; null if it was made from text.</summary>
+        /// <summary>The bytes that the literal was created from, or null if it was created from a string.</summary>
         internal byte[]? Bytes => _value is string ? null : (byte[])_value;
 
         /// <inheritdoc/>
@@ -83,13 +88,13 @@ public abstract class Literal : IEquatable<Literal>
         public override int GetHashCode() => string.GetHashCode(Value, StringComparison.Ordinal);
     }
 
-    /// <summary>A sequence of literals in natural order.</summary>
+    /// <summary>An ordered list of literals.</summary>
     [JsonConverter(typeof(LiteralConverter<Array>))]
     public sealed class Array : Literal
     {
         private Literal[]? _items;
 
-        /// <summary>Wraps the items; the array becomes the literal's own.</summary>
+        /// <summary>Wraps the items. The literal takes ownership of the array, so do not change it afterwards.</summary>
         /// <exception cref="ArgumentNullException">An item is null.</exception>
         public Array(params Literal[] items)
         {
@@ -100,13 +105,15 @@ public abstract class Literal : IEquatable<Literal>
             _items = items;
         }
 
-        /// <summary>Wraps the JSON of an array, which this process has written. It is parsed when somebody first asks for the items.</summary>
+        /// <summary>Wraps the JSON of an array that this process has written. The JSON is parsed when <see cref="Items"/> is first read.</summary>
         internal Array(JsonBuffer text) => Text = text;
 
-        /// <summary>That JSON, which <see cref="JsonText"/> copies as it is; null for an array that was made of items.</summary>
+        /// <summary>
+        /// The JSON that the array was created from, which <see cref="JsonText"/> copies unchanged. Null if the array was created from items.
+        /// </summary>
         internal JsonBuffer? Text { get; }
 
-        /// <summary>The items in natural order.</summary>
+        /// <summary>The items of the array.</summary>
         public ReadOnlySpan<Literal> Items => _items ??= ((Array)LiteralReader.ReadOwn(Text!.Written))._items;
 
         /// <inheritdoc/>
@@ -121,10 +128,10 @@ public abstract class Literal : IEquatable<Literal>
         }
     }
 
-    /// <summary>A map from strings to literals, its keys in ordinal order (UTF-16 code units).</summary>
+    /// <summary>A map from strings to literals. The keys are sorted by their UTF-16 code units.</summary>
     /// <remarks>
-    /// Keys keep lone surrogates as they came: the original orders and tells apart such keys by their code units although
-    /// they print alike, and a map that forgot them would hash differently there.
+    /// Lone surrogates in keys are preserved. The TypeScript version distinguishes and sorts such keys by their code units,
+    /// so replacing the surrogates would give the map a different hash than it has there.
     /// </remarks>
     [JsonConverter(typeof(LiteralConverter<Map>))]
     public sealed class Map : Literal
@@ -136,7 +143,7 @@ public abstract class Literal : IEquatable<Literal>
         /// <summary>The map without entries.</summary>
         public static readonly Map Empty = new([]);
 
-        /// <summary>Makes a map; of several entries with one key the last wins, as in JSON text.</summary>
+        /// <summary>Creates a map. If a key occurs more than once, the last value wins, as when JSON is parsed.</summary>
         public static Map Of(params ReadOnlySpan<(string Key, Literal Value)> entries)
         {
             var pairs = new KeyValuePair<string, Literal>[entries.Length];
@@ -144,7 +151,7 @@ public abstract class Literal : IEquatable<Literal>
             return FromPairs(pairs);
         }
 
-        /// <summary>Makes a map from pairs in any order; the last of equal keys wins. The array becomes the map's own.</summary>
+        /// <summary>Creates a map from pairs in any order, and takes ownership of the array. If a key occurs more than once, the last value wins.</summary>
         /// <exception cref="ArgumentNullException">A key or a value is null.</exception>
         public static Map FromPairs(KeyValuePair<string, Literal>[] pairs)
         {
@@ -176,7 +183,7 @@ public abstract class Literal : IEquatable<Literal>
         /// <summary>Number of entries.</summary>
         public int Count => _entries.Length;
 
-        /// <summary>The value under a key, if there is one.</summary>
+        /// <summary>Gets the value for a key. Returns false if the key is missing.</summary>
         public bool TryGet(string key, [NotNullWhen(true)] out Literal? value)
         {
             int at = IndexOf(key);
@@ -197,16 +204,16 @@ public abstract class Literal : IEquatable<Literal>
             return -1;
         }
 
-        /// <summary>The value under a key, or null.</summary>
+        /// <summary>Returns the value for a key, or null if the key is missing.</summary>
         public Literal? this[string key] => TryGet(key, out var value) ? value : null;
 
-        /// <summary>Whether there is a value under the key.</summary>
+        /// <summary>Returns true if the map contains the key.</summary>
         public bool Has(string key) => TryGet(key, out _);
 
-        /// <summary>The text under a key, or null if there is none or it is not a string.</summary>
+        /// <summary>Returns the string for a key, or null if the key is missing or its value is not a string.</summary>
         public string? Text(string key) => TryGet(key, out var value) && value is String s ? s.Value : null;
 
-        /// <summary>This map with one entry set.</summary>
+        /// <summary>Returns a copy of this map in which the key has the given value.</summary>
         public Map With(string key, Literal value)
         {
             var pairs = new KeyValuePair<string, Literal>[_entries.Length + 1];
@@ -215,7 +222,7 @@ public abstract class Literal : IEquatable<Literal>
             return FromPairs(pairs);
         }
 
-        /// <summary>This map without one key.</summary>
+        /// <summary>Returns a copy of this map without the key, or this map if the key is missing.</summary>
         public Map Without(string key)
         {
             int at = IndexOf(key);
@@ -242,30 +249,32 @@ public abstract class Literal : IEquatable<Literal>
         }
     }
 
-    /// <summary>A text as a literal.</summary>
+    /// <summary>Converts a string to a literal.</summary>
     /// <exception cref="ArgumentNullException">The text is null.</exception>
     public static implicit operator Literal(string value) => new String(value);
 
-    /// <summary>A truth value as a literal.</summary>
+    /// <summary>Converts a boolean to a literal.</summary>
     public static implicit operator Literal(bool value) => value ? Boolean.True : Boolean.False;
 
-    /// <summary>A number as a literal.</summary>
+    /// <summary>Converts a number to a literal.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The number is not finite.</exception>
     public static implicit operator Literal(double value) => new Number(value);
 
-    /// <summary>A whole number as a literal.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">A double would change it, as it does many ids of 64 bits: give it as text.</exception>
+    /// <summary>Converts an integer to a literal.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A double cannot hold the number, as with many 64-bit ids. Pass it as a string instead.</exception>
     public static implicit operator Literal(long value) => NumberText.Keeps(value) ? new Number(value) : throw Changed(value, value);
 
-    /// <summary>A whole number as a literal.</summary>
+    /// <summary>Converts an integer to a literal.</summary>
     public static implicit operator Literal(uint value) => new Number(value);
 
-    /// <summary>A whole number as a literal.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">A double would change it, as it does many ids of 64 bits: give it as text.</exception>
+    /// <summary>Converts an integer to a literal.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A double cannot hold the number, as with many 64-bit ids. Pass it as a string instead.</exception>
     public static implicit operator Literal(ulong value) => NumberText.Keeps(value) ? new Number(value) : throw Changed(value, value);
 
-    /// <summary>A decimal number as a literal.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">A double would change it, as it does most of more than 15 digits: give it as text.</exception>
+    /// <summary>Converts a decimal to a literal.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// A double cannot hold the number, as with most numbers of over 15 digits. Pass it as a string instead.
+    /// </exception>
     public static implicit operator Literal(decimal value) => NumberText.Keeps(value, out double same) ? new Number(same) : throw Changed(value, same);
 
     private static ArgumentNullException Null(string name) => new(name, "an object cannot hold null: leave the value out, or give an empty text");
@@ -282,6 +291,6 @@ public abstract class Literal : IEquatable<Literal>
     /// <inheritdoc/>
     public abstract override int GetHashCode();
 
-    /// <summary>The JSON text (not the canonical one: arrays in natural order, control characters escaped).</summary>
+    /// <summary>Returns the value as ordinary JSON. Unlike in canonical JSON, arrays keep their order and control characters are escaped.</summary>
     public override string ToString() => Encoding.UTF8.GetString(JsonText.Write(this));
 }

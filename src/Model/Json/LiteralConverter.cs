@@ -3,13 +3,13 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>A literal in other people's JSON: the value that it is.</summary>
+/// <summary>Lets System.Text.Json read and write a literal as a plain JSON value.</summary>
 /// <remarks>
-/// Reads what <see cref="LiteralReader.TryReadInput"/> does: of equal keys the last wins, a lone surrogate in a string becomes U+FFFD, a number that a double
-/// would change is refused.
-/// JSON's null is C#'s null, and inside a value it is refused. Errors: <see cref="JsonException"/> says why.
+/// Reading follows <see cref="LiteralReader.TryReadInput"/>. The last of duplicate keys wins, a lone surrogate in a string becomes U+FFFD,
+/// and a number that a double cannot hold is refused. A top-level JSON null becomes null, and a nested null is refused.
+/// Invalid input causes a <see cref="JsonException"/> with the reason.
 /// </remarks>
-/// <typeparam name="T">Any literal, or one kind of them.</typeparam>
+/// <typeparam name="T"><see cref="Literal"/> or one of its subclasses.</typeparam>
 [EditorBrowsable(Never)] public sealed class LiteralConverter<T> : JsonConverter<T> where T : Literal
 {
     /// <inheritdoc/>

@@ -6,11 +6,10 @@ using System.Text.Unicode;
 
 namespace Hhs.Model.Json;
 
-/// <summary>Strict parser of JSON text from strangers, into a <see cref="Literal"/>.</summary>
+/// <summary>A strict parser that turns untrusted JSON into a <see cref="Literal"/>. It returns a reason for bad input, and never throws.</summary>
 /// <remarks>
-/// Refuses, each with its reason: text over the size limit, nesting over <see cref="Limits.JsonTextDepthMax"/>, null, numbers
-/// that are not finite, ill-formed UTF-8, bytes after the value, anything that RFC 8259 does not allow. Normalizes what the
-/// original takes: of equal keys the last wins, a lone surrogate in a string becomes U+FFFD. Never throws on any input.
+/// It refuses oversized or too deeply nested text, null, non-finite numbers, invalid UTF-8, trailing bytes, and anything else that RFC 8259 forbids.
+/// Like the TypeScript version, it lets the last of duplicate keys win, and replaces a lone surrogate in a string with U+FFFD.
 /// Source: RFC 8259; docs/protocol/canonical-text.md#the-text-that-is-sent-and-stored.
 /// </remarks>
 [EditorBrowsable(Never)] public ref struct LiteralReader
@@ -26,32 +25,32 @@ namespace Hhs.Model.Json;
         _source = source;
     }
 
-    /// <summary>Reads one literal that takes up the whole text.</summary>
+    /// <summary>Parses text that consists of exactly one JSON value.</summary>
     /// <param name="utf8">The JSON text.</param>
-    /// <param name="bytesMax">Longest text to look at, in bytes.</param>
-    /// <param name="literal">The literal, when the answer is true.</param>
-    /// <param name="why">The reason, when the answer is false.</param>
+    /// <param name="bytesMax">The maximum length of the text, in bytes. Longer text is refused.</param>
+    /// <param name="literal">The parsed value, if the result is true.</param>
+    /// <param name="why">The reason, if the result is false.</param>
     public static bool TryRead(ReadOnlySpan<byte> utf8, int bytesMax, out Literal literal, out Reject why) =>
         TryRead(utf8, bytesMax, Source.Peer, out literal, out why);
 
-    /// <summary>Reads one literal of at most <see cref="Limits.PayloadBytesMax"/> bytes.</summary>
+    /// <summary>Parses one JSON value of at most <see cref="Limits.PayloadBytesMax"/> bytes.</summary>
     public static bool TryRead(ReadOnlySpan<byte> utf8, out Literal literal, out Reject why) =>
         TryRead(utf8, Limits.PayloadBytesMax, out literal, out why);
 
-    /// <summary>Reads what <see cref="JsonText"/> has written in this process.</summary>
+    /// <summary>Parses trusted JSON that <see cref="JsonText"/> has written in this process.</summary>
     internal static Literal ReadOwn(ReadOnlySpan<byte> utf8) =>
         TryRead(utf8, int.MaxValue, out var literal, out var why) ? literal : throw new UnreachableException(why.Detail);
 
-    /// <summary>Reads what a person or another program wrote: refuses also a number that a double would change, such as an id of 64 bits.</summary>
+    /// <summary>Parses JSON from a user or another program. It also refuses numbers that would lose digits as a double, such as 64-bit ids.</summary>
     /// <remarks>
-    /// Numbers that peers sent, and stored ones, are doubles already.
-    /// They are read by <see cref="TryRead(ReadOnlySpan{byte}, out Literal, out Reject)"/>.
+    /// For text from peers or the store, whose numbers are already doubles,
+    /// use <see cref="TryRead(ReadOnlySpan{byte}, out Literal, out Reject)"/>.
     /// </remarks>
     public static bool TryReadInput(ReadOnlySpan<byte> utf8, out Literal literal, out Reject why) =>
         TryRead(utf8, Limits.PayloadBytesMax, Source.Person, out literal, out why);
 
-    /// <summary>Reads what <see cref="CanonicalJson"/> has written: no JSON where strings have control characters, and long arrays in another order.</summary>
-    /// <remarks>Of any length: all values that people disagree about are one text.</remarks>
+    /// <summary>Parses the output of <see cref="CanonicalJson"/>, which has unescaped control characters and reorders long arrays.</summary>
+    /// <remarks>There is no length limit, because one such text can hold all conflicting values of a field.</remarks>
     internal static bool TryReadCanonical(ReadOnlySpan<byte> utf8, out Literal literal, out Reject why) =>
         TryRead(utf8, int.MaxValue, Source.Canonical, out literal, out why);
 
@@ -91,7 +90,7 @@ namespace Hhs.Model.Json;
         _at++;
         SkipSpace();
         if (Take((byte)'}')) return Literal.Map.Empty;
-        var pairs = new KeyValuePair<string, Literal>[2];   // as most have
+        var pairs = new KeyValuePair<string, Literal>[2];   // Most maps have two fields.
         int count = 0;
         while (true)
         {
@@ -181,7 +180,7 @@ namespace Hhs.Model.Json;
         return TryEscapedString(start, out value);
     }
 
-    // The next quote, backslash or control character. Most strings are short, and what searches long ones faster would have to be compiled first.
+    // Returns the offset of the next quote, backslash or control character. Short strings use a plain loop, to avoid JIT-compiling the vectorized search.
     private readonly int StopFrom(int at)
     {
         int end = at + Math.Min(_text.Length - at, JsonText.LongString);
@@ -191,7 +190,7 @@ namespace Hhs.Model.Json;
 
     private static int StopIn(ReadOnlySpan<byte> rest)
     {
-        // One piece at a time: a canonical text can have many control characters before the next quote.
+        // Search in chunks. Canonical JSON can have many control characters, and each of them would otherwise cause a scan to the next quote.
         for (int at = 0; at < rest.Length; at += JsonText.LongString)
         {
             var piece = rest.Slice(at, Math.Min(rest.Length - at, JsonText.LongString));
@@ -218,11 +217,11 @@ namespace Hhs.Model.Json;
                 close++;
                 continue;
             }
-            close += 2;   // the escaped character can be a quote
+            close += 2;   // Skip the escaped character too, because it can be a quote.
             if (close > _text.Length) { Fail("a string that does not end"); return false; }
         }
 
-        // Never more UTF-16 units than bytes: each escape shrinks, and UTF-8 has at least one byte a unit.
+        // The result has at most one UTF-16 code unit per input byte, both for escapes and for UTF-8 sequences.
         char[] units = ArrayPool<char>.Shared.Rent(close - start);
         try
         {
@@ -323,6 +322,6 @@ namespace Hhs.Model.Json;
 
     private void TooDeep() => _why = new(RejectCode.OverLimit, $"JSON nested deeper than {Limits.JsonTextDepthMax}");
 
-    // Who has written the text.
+    // The origin of the text, which selects the parsing rules.
     private enum Source { Peer, Person, Canonical }
 }

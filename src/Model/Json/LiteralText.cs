@@ -6,15 +6,18 @@ using System.Text.Json;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>Literals between our JSON and that of System.Text.Json.</summary>
+/// <summary>Reads and writes literals with the reader and writer of System.Text.Json.</summary>
 internal static class LiteralText
 {
-    /// <param name="reader">At the value.</param>
-    /// <param name="isInput">True for a future payload, which somebody else may have written. False for a form that we have written.</param>
-    /// <exception cref="JsonException">The value is no literal, or longer or deeper than allowed.</exception>
+    /// <summary>Reads one JSON value as a literal.</summary>
+    /// <param name="reader">A reader that is positioned at the value.</param>
+    /// <param name="isInput">
+    /// True for user input that will become a payload, which is checked for size and number precision. False for JSON that this library wrote.
+    /// </param>
+    /// <exception cref="JsonException">The value is not a valid literal, or is too long or too deeply nested.</exception>
     public static Literal Read(ref Utf8JsonReader reader, bool isInput)
     {
-        // Measured before anything is made of it.
+        // Check the length before parsing, so that oversized input allocates nothing.
         var end = reader;
         if (isInput && end.TrySkip() && end.BytesConsumed - reader.TokenStartIndex > Limits.PayloadBytesMax)
             throw new JsonException($"a value has at most {Limits.PayloadBytesMax} bytes of JSON text");
@@ -46,9 +49,9 @@ internal static class LiteralText
                 writer.WriteEndObject();
                 break;
             case Literal.Boolean boolean: writer.WriteBooleanValue(boolean.Value); break;
-            // The writer's own digits do not always read back.
+            // Use this library's number format, because Utf8JsonWriter's digits do not always parse back to the same double.
             case Literal.Number number: writer.WriteRawValue(JsonText.Write(number), skipInputValidation: true); break;
-            // The writer escapes a plus, which ids have, and nothing else of theirs: whoever searches for one is to find it.
+            // By default the writer escapes '+', which occurs in Base64 ids. Write ids unescaped, so that a text search finds them.
             case Literal.String text when text.Value.Contains('+') && !text.Value.AsSpan().ContainsAnyExcept(Base64):
                 writer.WriteStringValue(JsonEncodedText.Encode(text.Value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping));
                 break;
@@ -67,7 +70,7 @@ internal static class LiteralText
         return false;
     }
 
-    // The writer would replace the surrogate, and with it the key. What it escapes so that JSON can stand in a web page is escaped here too.
+    // Escapes raw JSON so that it is safe in HTML, as Utf8JsonWriter would. The writer itself cannot be used, because it replaces lone surrogates in keys.
     private static string Plain(byte[] utf8)
     {
         var plain = new StringBuilder(utf8.Length);

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Hhs.Model.Json;
 
-/// <summary>Numbers as ECMAScript prints them.</summary>
+/// <summary>Formats numbers as ECMAScript does, and checks whether a number survives conversion to a double.</summary>
 /// <remarks>
-/// Shortest digits that read back to the same double, and of these the closest, laid out by ECMA-262 Number::toString:
-/// decimal for 1e-6 &lt;= |x| &lt; 1e21, else an exponent with its sign. Source: RFC 8785 section 3.2.2.3.
+/// The text has the fewest digits that parse back to the same double, and among such texts the closest value. As in ECMA-262 Number::toString,
+/// it is decimal for 1e-6 &lt;= |x| &lt; 1e21, and otherwise has a signed exponent. Source: RFC 8785 section 3.2.2.3.
 /// </remarks>
 internal static class NumberText
 {
-    /// <summary>Longest text a number can have, in bytes: a sign, 17 digits, a point, leading zeros or an exponent.</summary>
+    /// <summary>The maximum length of a formatted number, in bytes. It allows for a sign, 17 digits, a point, and leading zeros or an exponent.</summary>
     public const int BytesMax = 32;
 
-    /// <summary>Writes the text; answers how many bytes it took.</summary>
+    /// <summary>Writes the number and returns the count of bytes written.</summary>
     public static int Format(double value, Span<byte> text)
     {
         if (Math.Abs(value) < 1e15 && value == Math.Truncate(value))
@@ -25,12 +25,13 @@ internal static class NumberText
         return Lay(negative, digits[..count], pointAfter, text);
     }
 
-    /// <summary>Whether a number of JSON text is still the same as a double.</summary>
+    /// <summary>Returns true if a JSON number loses no information when it is parsed as a double.</summary>
     /// <remarks>
-    /// Of a whole number each digit counts: it can be an id. A measured one is written with up to 17 digits by programs that have it as a double, too.
+    /// An integer must keep every digit, because it may be an id. A number with a fraction or an exponent may have up to 17 significant digits,
+    /// because other programs print doubles that way.
     /// </remarks>
     /// <param name="text">The number as it was written.</param>
-    /// <param name="value">What has been read from it.</param>
+    /// <param name="value">The double that was parsed from the text.</param>
     public static bool Keeps(ReadOnlySpan<byte> text, double value)
     {
         int exponent = text.IndexOfAny((byte)'e', (byte)'E');
@@ -47,16 +48,17 @@ internal static class NumberText
         return written[first..(last + 1)].SequenceEqual(digits[..kept]);
     }
 
-    /// <summary>Whether a whole number is still the same as a double.</summary>
+    /// <summary>Returns true if the integer keeps all its digits when it is converted to a double and formatted.</summary>
     public static bool Keeps(long value) => value is > -(1L << 53) and < (1L << 53) || KeepsWhole(value, value);
 
-    /// <summary>Whether a whole number is still the same as a double.</summary>
+    /// <summary>Returns true if the integer keeps all its digits when it is converted to a double and formatted.</summary>
     public static bool Keeps(ulong value) => value < 1UL << 53 || KeepsWhole(value, value);
 
-    /// <summary>Whether a decimal number is still the same as a double, whose text then has its digits.</summary>
+    /// <summary>Converts a decimal to the nearest double. Returns true if that double is formatted as the same decimal value.</summary>
     public static bool Keeps(decimal value, out double same)
     {
-        same = double.Parse(value.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);   // a cast rounds twice
+        // Convert through text, because a cast would round twice.
+        same = double.Parse(value.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
         Span<byte> text = stackalloc byte[BytesMax];
         return decimal.TryParse(text[..Format(same, text)], NumberStyles.Float, CultureInfo.InvariantCulture, out decimal kept) && kept == value;
     }
@@ -70,16 +72,16 @@ internal static class NumberText
 
     private static bool Shortest(double value, Span<byte> digits, out int count, out int pointAfter)
     {
-        // The default format has the shortest digits, in one of .NET's two layouts.
+        // .NET's default format gives the shortest digits, in either decimal or exponent notation.
         Span<byte> net = stackalloc byte[BytesMax];
         value.TryFormat(net, out int written, default, CultureInfo.InvariantCulture);
-        // But of 2^-25 and 2^-958 it leaves out the last one, and what is left is their neighbour. Those take all 17.
+        // For 2^-25 and 2^-958, .NET omits the last digit, so the text parses to a neighbouring double. These values need all 17 digits.
         if (double.Parse(net[..written], NumberStyles.Float, CultureInfo.InvariantCulture) != value)
             value.TryFormat(net, out written, "E16", CultureInfo.InvariantCulture);
         return Dissect(net[..written], digits, out count, out pointAfter);
     }
 
-    // value = 0.d1d2d3... * 10^pointAfter, d1 not zero.
+    // Splits .NET's text so that the value is 0.d1d2d3... * 10^pointAfter, where d1 is not zero. Returns true if the value is negative.
     private static bool Dissect(ReadOnlySpan<byte> net, Span<byte> digits, out int count, out int pointAfter)
     {
         bool negative = net[0] == (byte)'-';
@@ -134,5 +136,5 @@ internal static class NumberText
         return at + written;
     }
 
-    private const int DigitsMax = 17;   // as many tell all doubles apart
+    private const int DigitsMax = 17;   // Seventeen significant digits distinguish all doubles.
 }

@@ -1,17 +1,19 @@
 namespace Hhs.Model.Json;
 
-/// <summary>Bounds of any payload: the text that it is stored and sent as must be readable again.</summary>
+/// <summary>Checks the size and depth limits of all payloads, so that a payload's stored JSON can always be parsed again.</summary>
 /// <remarks>
-/// What came from a peer has passed <see cref="LiteralReader"/>, but one literal has many texts: <c>1e20</c> is written out as 21
-/// digits. What is made here has passed nothing. An entry that nobody could read back would be lost to its own node and refused by all
-/// others, so it is not admitted. The verdict depends on the literal alone, so replicas agree.
+/// The parser's limits are not enough. A received payload can grow when it is written again: <c>1e20</c> becomes 21 digits.
+/// A locally created payload never passed the parser at all. An unreadable entry would be lost on its own node and refused by all others.
+/// The result depends only on the literal, so all replicas agree.
 /// </remarks>
 internal static class PayloadBounds
 {
-    /// <summary>Why the literal is none; null if it can be a payload. Errors: <see cref="RejectCode.OverLimit"/>.</summary>
-    /// <param name="payload">The literal.</param>
-    /// <param name="depthMax">Deepest nesting that its object takes.</param>
-    /// <param name="refusesLoneSurrogates">Whether the object takes no half surrogate pairs in keys. Errors: <see cref="RejectCode.Malformed"/>, too.</param>
+    /// <summary>
+    /// Returns the reason why the literal cannot be a payload, or null if it is within the limits. Errors: <see cref="RejectCode.OverLimit"/>.
+    /// </summary>
+    /// <param name="payload">The literal to check.</param>
+    /// <param name="depthMax">The maximum nesting depth that the object allows.</param>
+    /// <param name="refusesLoneSurrogates">True to refuse keys with lone surrogates as <see cref="RejectCode.Malformed"/>.</param>
     public static Reject? Check(Literal payload, int depthMax = Limits.JsonDepthMax, bool refusesLoneSurrogates = false)
     {
         long most = 0;
@@ -21,7 +23,7 @@ internal static class PayloadBounds
         return new(RejectCode.OverLimit, $"a payload has at most {Limits.PayloadBytesMax} bytes of JSON text");
     }
 
-    // Adds what the text takes at most; false where it is nested too deep.
+    // Adds an upper bound of the literal's JSON length to bytes. Returns false if the literal is nested too deeply.
     private static bool TryMeasure(Literal literal, int depthLeft, ref long bytes)
     {
         switch (literal)
@@ -63,6 +65,6 @@ internal static class PayloadBounds
         }
     }
 
-    // A unit escaped as \u0000 takes six bytes.
+    // In the worst case, each code unit is escaped like \u0000 and takes six bytes.
     private static long MostBytesOf(string text) => 2 + (6L * text.Length);
 }

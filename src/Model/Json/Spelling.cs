@@ -1,16 +1,24 @@
 namespace Hhs.Model.Json;
 
-/// <summary>Spelling of canonical text: releases of the original differ in control characters, and in arrays of more than ten items.</summary>
+/// <summary>The forms ("spellings") of canonical JSON. TypeScript releases differ in control characters and in arrays of over ten items.</summary>
 /// <remarks>
-/// Control characters are taken in either spelling where originals write, since no text can be both. With arrays that is not so: one text would
-/// stand for two payloads, and peers could hold different ones. Source: docs/protocol/canonical-text.md#the-two-spellings.
+/// Objects shared with the TypeScript version accept control characters in either form, because such a text is never ambiguous.
+/// Long arrays must match the object's form. Otherwise one hash would fit two payloads, and replicas could hold different data.
+/// Source: docs/protocol/canonical-text.md#the-two-spellings.
 /// </remarks>
 internal enum Spelling
 {
-    /// <summary>Of our own types: control characters as they are, arrays in the order of their indices as text (0, 1, 10, 2).</summary>
+    /// <summary>
+    /// The form of the native types. Control characters are not escaped, and array items are ordered by their indexes as strings (0, 1, 10, 2).
+    /// </summary>
     Ours,
-    /// <summary>Of the original at d3c0937: written in the same way. Escaped control characters are taken, too.</summary>
+    /// <summary>
+    /// The form of the TypeScript version at commit d3c0937. It is written like <see cref="Ours"/>, but escaped control characters are accepted too.
+    /// </summary>
     D3c0937,
-    /// <summary>RFC 8785, as originals since 08a3cfd write it: control characters escaped, arrays in order. Others are taken, too.</summary>
+    /// <summary>
+    /// RFC 8785, which the TypeScript version writes since commit 08a3cfd. Arrays keep their order.
+    /// Control characters are escaped, but are also accepted unescaped.
+    /// </summary>
     Rfc8785,
 }

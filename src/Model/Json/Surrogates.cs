@@ -1,13 +1,13 @@
 namespace Hhs.Model.Json;
 
-/// <summary>Ill-formed UTF-16: surrogates without their partner.</summary>
+/// <summary>Finds and replaces lone surrogates, which make a UTF-16 string invalid.</summary>
 /// <remarks>
-/// In a value they become U+FFFD, as the original hashes them, so one hash has one stored form. In a key they stay: the original tells keys apart by them,
-/// and a map that replaced them could lose an entry and hash to something else (decision 003).
+/// In string values they become U+FFFD, because the TypeScript version hashes them that way and equal hashes must be stored identically.
+/// In map keys they are preserved, because replacing them could merge two keys and change the map's hash (decision 003).
 /// </remarks>
 internal static class Surrogates
 {
-    /// <summary>The text with every lone surrogate replaced by U+FFFD; the same instance when there is none.</summary>
+    /// <summary>Returns the text with every lone surrogate replaced by U+FFFD. Returns the same instance if there is none.</summary>
     public static string Replace(string text)
     {
         int at = FirstLone(text);
@@ -22,7 +22,7 @@ internal static class Surrogates
         return new string(chars);
     }
 
-    /// <summary>Index of the first lone surrogate, or -1.</summary>
+    /// <summary>Returns the index of the first lone surrogate, or -1 if there is none.</summary>
     public static int FirstLone(ReadOnlySpan<char> text)
     {
         int first = text.Length < JsonText.LongString ? 0 : text.IndexOfAnyInRange('\ud800', '\udfff');

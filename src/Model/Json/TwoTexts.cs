@@ -1,18 +1,22 @@
 namespace Hhs.Model.Json;
 
-/// <summary>Differences between the canonical texts of one literal in the two spellings.</summary>
+/// <summary>The reasons why the two forms of canonical JSON give different texts for one literal.</summary>
 [Flags]
 internal enum TextDifference
 {
-    /// <summary>It has one text, as most literals.</summary>
+    /// <summary>Both forms give the same text. This is true of most literals.</summary>
     None = 0,
-    /// <summary>A control character, or half a surrogate pair in a key. Such a text is that of no other literal in the other spelling.</summary>
+    /// <summary>
+    /// The literal has a control character, or a key with a lone surrogate. Its text cannot be mistaken for another literal in the other form.
+    /// </summary>
     Escapes = 1,
-    /// <summary>An array of more than ten items. Alone, it has a text that is another literal's in the other spelling.</summary>
+    /// <summary>
+    /// The literal has an array of over ten items. Without <see cref="Escapes"/>, its text in one form equals another literal's text in the other form.
+    /// </summary>
     Order = 2,
 }
 
-/// <summary>Finds what makes the canonical text of a literal depend on its <see cref="Spelling"/>.</summary>
+/// <summary>Finds the features of a literal that make its canonical JSON depend on the <see cref="Spelling"/>.</summary>
 /// <remarks>Source: docs/protocol/canonical-text.md#the-two-spellings.</remarks>
 internal static class TwoTexts
 {

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Packing;
 
-/// <summary>Fields that several binary formats have.</summary>
+/// <summary>Reads and writes field encodings that several binary formats share.</summary>
 internal static class BinaryFields
 {
     public static void AddHash(this JsonBuffer to, ContentHash hash)
@@ -9,14 +9,14 @@ internal static class BinaryFields
         to.Advance(ContentHash.SizeBytes);
     }
 
-    /// <summary>Adds bytes with their length in front.</summary>
+    /// <summary>Appends the length as a varint, followed by the bytes.</summary>
     public static void AddCounted(this JsonBuffer to, ReadOnlySpan<byte> bytes)
     {
         Varint.Write(bytes.Length, to);
         to.Add(bytes);
     }
 
-    /// <summary>Takes from the front what <see cref="AddCounted"/> wrote; false if it is cut off or too long.</summary>
+    /// <summary>Reads a field that <see cref="AddCounted"/> wrote, and advances the input. Returns false if the field is truncated or too long.</summary>
     public static bool TryTake(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> bytes, int lengthMax = int.MaxValue)
     {
         bytes = default;

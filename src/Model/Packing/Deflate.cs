@@ -2,20 +2,20 @@ using System.IO.Compression;
 
 namespace Hhs.Model.Packing;
 
-/// <summary>Bytes compressed in memory: by deflate, which browsers have, too.</summary>
+/// <summary>Compresses bytes in memory with Deflate, which is also available in browsers.</summary>
 internal static class Deflate
 {
     public static byte[] Compress(ReadOnlySpan<byte> bytes)
     {
-        using var compressed = new MemoryStream(bytes.Length / 8);   // texts of one log shrink to a fraction
+        using var compressed = new MemoryStream(bytes.Length / 8);   // The JSON texts of one log usually compress to a small fraction.
         using (var deflate = new DeflateStream(compressed, CompressionLevel.Optimal, leaveOpen: true)) deflate.Write(bytes);
         return compressed.ToArray();
     }
 
-    /// <summary>Decompresses bytes of anybody; false unless they come to exactly the length given.</summary>
+    /// <summary>Decompresses untrusted bytes. Returns false if they are corrupt, or if the result does not have exactly the given length.</summary>
     public static bool TryExpand(ReadOnlyMemory<byte> compressed, int length, out byte[] bytes)
     {
-        // Grows with what comes: a few bytes that promise millions are not believed.
+        // Grow the buffer as data arrives, so that a tiny input cannot force a huge allocation by claiming a large length.
         bytes = new byte[Math.Min(length, Math.Max(compressed.Length, 1024) * 4)];
         using var deflate = new DeflateStream(new MemoryStream(compressed.ToArray()), CompressionMode.Decompress);
         try

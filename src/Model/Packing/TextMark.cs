@@ -1,23 +1,23 @@
 namespace Hhs.Model.Packing;
 
-/// <summary>Placeholders in a packed text.</summary>
+/// <summary>The marker bytes that <see cref="TextPacker"/> inserts into the text.</summary>
 internal enum TextMark : byte
 {
-    /// <summary>The next byte as it is, though it looks like a mark.</summary>
+    /// <summary>An escape: the next byte is literal, although its value is in the range of markers.</summary>
     Byte,
 
-    /// <summary>The text ends.</summary>
+    /// <summary>The end of one text.</summary>
     End,
 
-    /// <summary>A hash that was mentioned before: a varint of how many mentions ago, 0 for the last.</summary>
+    /// <summary>A hash that occurred earlier. A varint follows that counts back through the earlier hashes, where 0 is the most recent.</summary>
     Known,
 
-    /// <summary>A hash that is new: the next 32 raw bytes.</summary>
+    /// <summary>A new hash, which is the next 32 bytes of the raw section.</summary>
     Hash,
 
-    /// <summary>Base64 of so many raw bytes: a varint.</summary>
+    /// <summary>A Base64 string. A varint follows with the number of bytes to take from the raw section.</summary>
     Bytes,
 
-    /// <summary>How many bytes can be marks, with some to spare.</summary>
+    /// <summary>The number of byte values that are reserved for markers, including unused values.</summary>
     Count = 8,
 }

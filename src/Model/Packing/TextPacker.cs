@@ -3,37 +3,43 @@ using System.Buffers.Text;
 
 namespace Hhs.Model.Packing;
 
-/// <summary>Compressor for the JSON texts of one log, for a message or a block of the store.</summary>
+/// <summary>Compresses the JSON payloads of one log, for a message or for a block in the store.</summary>
 /// <remarks>
-/// Payloads say the same things over and over, but for names of entries and keys, nonces and signatures, which no compression makes
-/// smaller. So these are taken out as bytes, each name once, and the rest is deflated.
-/// Shape: varints (number of texts, length of the marked text, its length as it is here: 0 for "not compressed"), the marked text, raw bytes.
-/// In the marked text a byte below 8 is a <see cref="TextMark"/>: JSON has none.
+/// Payloads are very repetitive, except for hashes, keys, nonces and signatures, which do not compress. So these Base64 strings are replaced
+/// by markers and moved to a raw section, where each distinct hash is stored once. The remaining marked text is compressed with Deflate.
+/// The output starts with three varints: the number of texts, the marked text's length, and its compressed length (0 if it is not compressed).
+/// The marked text and the raw section follow. In the marked text, a byte below 8 is a <see cref="TextMark"/>, because JSON has no such bytes.
 /// </remarks>
-/// <param name="names">How many names it will be told, if that is known.</param>
+/// <param name="names">The expected number of hashes, as an initial capacity.</param>
 internal sealed class TextPacker(int names = 0)
 {
     private readonly JsonBuffer _text = new(), _raw = new();
-    private readonly Dictionary<ContentHash, int> _mentioned = new(names);   // by what is mentioned: when it was last
-    private byte[] _lastPiece = [];   // follows the raw bytes; most pieces come alone, and are never copied there
+    private readonly Dictionary<ContentHash, int> _mentioned = new(names);   // Maps each hash to the sequence number of its latest occurrence.
+    // The latest attachment piece, which follows _raw in the output. Most pieces are packed alone, so this saves copying them into _raw.
+    private byte[] _lastPiece = [];
     private int _mentions;
 
-    /// <summary>Says how many names came between a hash and the first text, where both sides can tell from elsewhere; less than 0 for others.</summary>
+    /// <summary>
+    /// An optional lookup for hashes from before the first text, which the unpacker can find elsewhere.
+    /// It returns how far back the hash is, or a negative number if the hash is unknown.
+    /// </summary>
     public Func<ContentHash, int>? Earlier { get; init; }
 
-    /// <summary>Number of texts.</summary>
+    /// <summary>The number of texts added.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Length of the texts as they were added.</summary>
+    /// <summary>The total length of the added texts before compression, in bytes.</summary>
     public int TextBytes { get; private set; }
 
-    /// <summary>Makes a hash known, which later texts are likely to mention: there it takes a byte or two. The unpacker has to be told the same.</summary>
+    /// <summary>
+    /// Registers a hash, so that later texts can refer to it in one or two bytes. The unpacker must register the same hash at the same point.
+    /// </summary>
     public void Know(ContentHash name) => _mentioned[name] = _mentions++;
 
-    /// <summary>Makes room for texts of so many bytes at once.</summary>
+    /// <summary>Reserves capacity for <paramref name="textBytes"/> more bytes of text.</summary>
     public void Reserve(int textBytes) => _text.Room(textBytes);
 
-    /// <summary>Adds a text, which will come back byte for byte.</summary>
+    /// <summary>Adds a text. Unpacking restores it byte for byte.</summary>
     public void Add(ReadOnlyMemory<byte> text)
     {
         Count++;
@@ -53,10 +59,10 @@ internal sealed class TextPacker(int names = 0)
         _text.Add((byte)TextMark.End);
     }
 
-    /// <summary>All texts so far, packed.</summary>
+    /// <summary>Returns the packed form of all texts added so far.</summary>
     public byte[] ToArray()
     {
-        // Of one short text little would be won, and both sides would do more for that than for all else in a message.
+        // Short input is not deflated, because that saves little and would dominate the cost of handling the message on both sides.
         byte[] deflated = _text.Length < WorthDeflating ? [] : Deflate.Compress(_text.Written);
         bool isSmaller = deflated.Length > 0 && deflated.Length < _text.Length;
         var packed = new JsonBuffer();
@@ -67,7 +73,7 @@ internal sealed class TextPacker(int names = 0)
         return [.. packed.Written, .. _raw.Written, .. _lastPiece];
     }
 
-    // Gives what its text would give, so it decides by the same first digits as TryMark.
+    // A shortcut for attachment pieces. It must give the same output as packing the piece's text, so it tests the same leading digits as TryMark.
     private bool TryAddPiece(byte[] box)
     {
         Span<byte> first = stackalloc byte[LookedAtMax];
@@ -111,29 +117,29 @@ internal sealed class TextPacker(int names = 0)
                 _text.Add((byte)TextMark.Hash);
                 _raw.AddHash(hash);
             }
-            Know(hash);   // again, so that an author who is named in each text is always equally far back
+            Know(hash);   // Register the hash again, so that an author who appears in every text always has the same distance, which compresses well.
             return true;
         }
         if (!LooksRandom(first)) return false;
         var bytes = _raw.Room(digits.Length / 4 * 3);
         if (Base64.DecodeFromUtf8(digits, bytes, out _, out int length) != OperationStatus.Done) return false;
-        if (!Base64Spelling.IsCanonical(digits, bytes[..length])) return false;   // only that one comes back
+        if (!Base64Spelling.IsCanonical(digits, bytes[..length])) return false;   // Only canonical Base64 can be restored exactly.
         _raw.Advance(length);
         _text.Add((byte)TextMark.Bytes);
         Varint.Write(length, _text);
         return true;
     }
 
-    // A word is better left to compression. Any answer is right.
+    // Guesses whether the text is random Base64 rather than a word, which Deflate handles better. A wrong guess affects only the size.
     private static bool LooksRandom(ReadOnlySpan<byte> digits) =>
         digits.ContainsAnyInRange((byte)'A', (byte)'Z') && digits.ContainsAnyInRange((byte)'a', (byte)'z') && digits.ContainsAny("+/0123456789"u8);
 
-    /// <summary>Marked text of an attachment's piece, before and after its length.</summary>
+    /// <summary>The marked text of an attachment piece, before and after the piece's length.</summary>
     public static readonly byte[] PieceOpening = [.. PieceJson.Opening, (byte)TextMark.Bytes], PieceClosing = [.. PieceJson.Closing, (byte)TextMark.End];
 
-    private const int LookedAtMax = 64;   // the decoder checks the rest
-    private const int MarkedDigitsMin = 16;   // a nonce
-    private const int WorthDeflating = 256;   // bytes
+    private const int LookedAtMax = 64;   // Only this many leading digits are inspected. The Base64 decoder validates the rest.
+    private const int MarkedDigitsMin = 16;   // Shorter strings stay in the text. This is the length of a nonce.
+    private const int WorthDeflating = 256;   // The minimum length, in bytes, of a marked text that is deflated.
 
     private static readonly SearchValues<byte> Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="u8);
 }

@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Packing;
 
-/// <summary>Decompressor of what <see cref="TextPacker"/> packed, also when a peer sent it.</summary>
-/// <remarks>Text by text, since later ones can mention the names of earlier ones.</remarks>
+/// <summary>Decompresses the output of <see cref="TextPacker"/>. It is safe for untrusted input.</summary>
+/// <remarks>The texts are read one at a time, because a text can refer to the hash of an earlier entry, which the caller registers in between.</remarks>
 internal sealed class TextUnpacker
 {
     private readonly List<ContentHash> _mentioned;
@@ -18,24 +18,24 @@ internal sealed class TextUnpacker
     private TextUnpacker(int count, ReadOnlyMemory<byte> text, ReadOnlyMemory<byte> raw, int textBytesMax) =>
         (Count, _text, _raw, _textBytesMax, _mentioned) = (count, text, raw, textBytesMax, new(Math.Min(count, BelievedNames)));
 
-    /// <summary>The hash that <see cref="TextPacker.Earlier"/> answered a number for; null if there is none.</summary>
+    /// <summary>The inverse of <see cref="TextPacker.Earlier"/>. It returns the hash at a distance before the first text, or null if there is none.</summary>
     public Func<int, ContentHash?>? Earlier { get; set; }
 
-    /// <summary>Number of texts.</summary>
+    /// <summary>The number of packed texts.</summary>
     public int Count { get; }
 
-    /// <summary>Begins to read. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
-    /// <param name="packed">What was packed; it is read from until the end.</param>
-    /// <param name="textBytesMax">Most bytes that the texts may have together.</param>
-    /// <param name="texts">The texts.</param>
-    /// <param name="why">The reason, when the answer is false.</param>
+    /// <summary>Reads the header of packed texts. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
+    /// <param name="packed">The packed bytes. They must stay unchanged until the last text has been read.</param>
+    /// <param name="textBytesMax">The maximum total length of the unpacked texts, in bytes.</param>
+    /// <param name="texts">The unpacker, if the result is true.</param>
+    /// <param name="why">The reason, if the result is false.</param>
     public static bool TryOpen(ReadOnlyMemory<byte> packed, int textBytesMax, [NotNullWhen(true)] out TextUnpacker? texts, out Reject why)
     {
         texts = null;
         why = Broken;
         var rest = packed.Span;
         if (!Varint.TryTake(ref rest, out int count) || !Varint.TryTake(ref rest, out int length) || !Varint.TryTake(ref rest, out int deflated)) return false;
-        if (length > (textBytesMax * 2L) + count || count > length)   // a byte can take two, and each text has an end
+        if (length > (textBytesMax * 2L) + count || count > length)   // Escaping can double each byte, and each text adds one end marker.
         {
             why = count > length ? Broken : TooLong(textBytesMax);
             return false;
@@ -53,10 +53,10 @@ internal sealed class TextUnpacker
         return true;
     }
 
-    /// <summary>Makes a hash known, as the packer was told at this point.</summary>
+    /// <summary>Registers a hash. Call it at the same point at which the packer registered that hash.</summary>
     public void Know(ContentHash name) => _mentioned.Add(name);
 
-    /// <summary>The next text; false at a fault, and when all <see cref="Count"/> have been read. Errors: as <see cref="TryOpen"/>.</summary>
+    /// <summary>Reads the next text. Returns false if the data is corrupt or over the limit, or if all <see cref="Count"/> texts have been read.</summary>
     public bool TryNext(out ReadOnlyMemory<byte> json, out Reject why)
     {
         json = default;
@@ -89,12 +89,14 @@ internal sealed class TextUnpacker
         _at = _text.Length - text.Length;
         _taken++;
         if (!piece.IsEmpty) json = piece;
-        else json = _taken == Count ? _json.WrittenMemory : _json.Written.ToArray();   // nothing overwrites the last
+        // The last text needs no copy, because the buffer is not reused.
+        else json = _taken == Count ? _json.WrittenMemory : _json.Written.ToArray();
         why = default;
         return true;
     }
 
-    // Empty unless the next text is an attachment's piece. Its bytes are copied, or a short piece could keep a long message alive.
+    // Returns the next text if it is an attachment piece, and otherwise empty memory.
+    // The bytes are copied, so that a short piece cannot keep a large message alive.
     private ReadOnlyMemory<byte> TakePiece(ref ReadOnlySpan<byte> text)
     {
         if (!text.StartsWith(TextPacker.PieceOpening)) return default;
@@ -138,8 +140,9 @@ internal sealed class TextUnpacker
         return true;
     }
 
-    private const int PieceBytesMax = Limits.PayloadBytesMax / 2;   // so its text is within the limit of a payload, without being measured
-    private const int BelievedNames = 1_024;   // room for so many is made before they come
+    // The JSON of a piece of this size is always within the payload limit, so it need not be measured.
+    private const int PieceBytesMax = Limits.PayloadBytesMax / 2;
+    private const int BelievedNames = 1_024;   // Caps the initial capacity, because the declared number of texts is untrusted.
 
     private static Reject TooLong(int max) => new(RejectCode.OverLimit, $"packed texts of more than {max} bytes");
 

@@ -1,11 +1,11 @@
 namespace Hhs.Model.Packing;
 
-/// <summary>Variable-length integers (LEB128): seven bits a byte, the lowest first.</summary>
+/// <summary>Variable-length integers (LEB128). Each byte holds seven bits, starting with the lowest bits.</summary>
 internal static class Varint
 {
     public static void Write(int value, JsonBuffer to) => to.Advance(Write(value, to.Room(BytesMax)));
 
-    /// <summary>Writes a number below 2^35; answers how many bytes it took.</summary>
+    /// <summary>Writes a non-negative number below 2^35, and returns the count of bytes written.</summary>
     public static int Write(long value, Span<byte> to)
     {
         int at = 0;
@@ -14,10 +14,10 @@ internal static class Varint
         return at;
     }
 
-    /// <summary>How many bytes a number takes.</summary>
+    /// <summary>Returns the encoded length of a number, in bytes.</summary>
     public static int LengthOf(int value) => value < 0x80 ? 1 : 1 + LengthOf(value >> 7);
 
-    /// <summary>Takes a number from the front; false if there is none, or it is beyond <see cref="int.MaxValue"/>.</summary>
+    /// <summary>Reads a number and advances the span. Returns false if the number is truncated or exceeds <see cref="int.MaxValue"/>.</summary>
     public static bool TryTake(ref ReadOnlySpan<byte> from, out int value)
     {
         int at = 0;
@@ -28,7 +28,9 @@ internal static class Varint
         return true;
     }
 
-    /// <summary>Reads a number below 2^35 at a place, and moves that behind it; false if there is none.</summary>
+    /// <summary>
+    /// Reads a number below 2^35 at offset <paramref name="at"/>, and advances the offset. Returns false if the number is truncated or too long.
+    /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> from, ref int at, out long value)
     {
         value = 0;

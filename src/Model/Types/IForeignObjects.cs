@@ -2,23 +2,23 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types;
 
-/// <summary>The other objects that this node holds, for objects that observe another one.</summary>
+/// <summary>Gives an object read access to the other objects that it depends on, such as its permissions object.</summary>
 /// <remarks>
-/// Synchronous and side-effect free: whoever runs a replica keeps copies of the logs of the objects in
-/// <see cref="Replica.References"/>. A copy may lag; it never holds an entry that its own type has not admitted.
+/// Lookups are synchronous and have no side effects, so the host must hold copies of the objects in <see cref="Replica.References"/>.
+/// A copy may be out of date, but it contains only validated entries.
 /// </remarks>
 public interface IForeignObjects
 {
-    /// <summary>The local copy of another root object, if there is one whose create entry has been admitted.</summary>
+    /// <summary>Finds the local copy of another root object. Returns false if the object or its create entry has not arrived.</summary>
     bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj);
 }
 
-/// <summary>No other objects.</summary>
+/// <summary>An <see cref="IForeignObjects"/> that contains no objects.</summary>
 [EditorBrowsable(Never)] public sealed class NoForeignObjects : IForeignObjects
 {
     private NoForeignObjects() { }
 
-    /// <summary>The one instance.</summary>
+    /// <summary>The only instance.</summary>
     public static readonly NoForeignObjects Instance = new();
 
     /// <inheritdoc/>

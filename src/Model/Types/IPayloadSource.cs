@@ -1,11 +1,11 @@
 namespace Hhs.Model.Types;
 
-/// <summary>Source of an object's payloads: a journal behind a bounded cache, or memory.</summary>
+/// <summary>Supplies the payloads of an object's entries, either from memory or from a store with a bounded cache.</summary>
 public interface IPayloadSource
 {
-    /// <summary>The payload of an admitted entry.</summary>
+    /// <summary>Returns the payload of an entry that is in the log.</summary>
     Literal.Map PayloadOf(ContentHash entry);
 
-    /// <summary>The same as the JSON text that is stored, for who looks at a part of it.</summary>
+    /// <summary>Returns an entry's payload as the stored JSON, for callers that need only a part and want to avoid parsing.</summary>
     ReadOnlyMemory<byte> TextOf(ContentHash entry) => JsonText.Write(PayloadOf(entry));
 }

@@ -1,21 +1,21 @@
 namespace Hhs.Model.Types;
 
-/// <summary>Type of replicated objects: how create payloads look, and how objects are opened.</summary>
+/// <summary>A replicated data type. It validates create payloads, and creates the objects that interpret logs of this type.</summary>
 public interface IReplicatedType
 {
-    /// <summary>The id that create payloads carry in <c>type</c>, such as <c>hhs/set_v1</c>.</summary>
+    /// <summary>The id in the <c>type</c> field of create payloads, such as <c>hhs/set_v1</c>.</summary>
     string TypeId { get; }
 
-    /// <summary>Whether objects of this type may live inside another object's log (capability objects may not).</summary>
+    /// <summary>True if objects of this type can be nested in another object. Permissions objects, for example, cannot.</summary>
     bool CanBeNested => true;
 
-    /// <summary>Description of the type, by which commands, pages, spaces and files know it; null for a type that only its own app uses.</summary>
+    /// <summary>The description that commands, web pages, spaces and file formats use. Null for a type that only its own app uses.</summary>
     TypeDescription? Description => null;
 
-    /// <summary>Whether a create payload is valid by itself; null when it is.</summary>
+    /// <summary>Validates a create payload. Returns the reason if it is invalid, and null if it is valid.</summary>
     /// <param name="create">The create payload.</param>
-    /// <param name="types">The types known here, for payloads that name another type.</param>
-    /// <param name="parent">The object that it would be nested in, or null for a root object.</param>
+    /// <param name="types">The registered types, for payloads that refer to another type.</param>
+    /// <param name="parent">The scope of the containing object, or null for a root object.</param>
     Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent);
 
     /// <summary>Opens an object whose create payload has passed <see cref="CheckCreate"/>.</summary>

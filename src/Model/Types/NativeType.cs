@@ -2,16 +2,19 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Base of our own types. Their create payloads share <c>action</c>, <c>type</c>, <c>seed</c> and optionally an authority.</summary>
+/// <summary>
+/// Base class of the native types, which the TypeScript version does not have.
+/// Their create payloads all have <c>action</c>, <c>type</c>, <c>seed</c> and optional permissions.
+/// </summary>
 public abstract class NativeType : IReplicatedType
 {
     private readonly PayloadFormat _format;
     private readonly string[] _operations;
 
-    /// <summary>Describes a type.</summary>
+    /// <summary>Defines a type by its id, its operations and the fields of its create payload.</summary>
     /// <param name="typeId">The type id.</param>
-    /// <param name="operations">The names of its operations, for which capabilities can be required.</param>
-    /// <param name="fields">The fields of the create payload beyond the shared ones.</param>
+    /// <param name="operations">The names of the operations for which an object can require permissions.</param>
+    /// <param name="fields">The create payload's fields in addition to the common fields.</param>
     protected NativeType(string typeId, string[] operations, params (string Name, bool Required, Func<Literal, bool> Check)[] fields)
     {
         (TypeId, _operations) = (typeId, operations);
@@ -26,7 +29,7 @@ public abstract class NativeType : IReplicatedType
     /// <inheritdoc/>
     public string TypeId { get; }
 
-    /// <summary>The names of its operations.</summary>
+    /// <summary>The names of the type's operations.</summary>
     internal IReadOnlyList<string> Operations => _operations;
 
     /// <inheritdoc/>
@@ -44,14 +47,16 @@ public abstract class NativeType : IReplicatedType
     /// <inheritdoc/>
     public abstract ReplicatedObject Open(ObjectScope scope, Literal.Map create);
 
-    /// <summary>What is wrong with the fields taken together; null if nothing is.</summary>
+    /// <summary>
+    /// Validates the create payload's fields in combination, after each field has passed its own check. Returns the reason, or null if they are valid.
+    /// </summary>
     protected virtual Reject? CheckFields(Literal.Map create, TypeRegistry types) => null;
 
-    /// <summary>Longest seed, in UTF-16 units.</summary>
+    /// <summary>The maximum length of a seed, in UTF-16 code units.</summary>
     public const int SeedUnitsMax = 1024;
 }
 
-/// <summary>The beginning of every create payload of ours.</summary>
+/// <summary>Builds the common fields of a native type's create payload.</summary>
 internal static class NativeCreate
 {
     public static Literal.Map Of(string typeId, string seed) =>

@@ -2,28 +2,32 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Difference of an object's views between two versions; each type adds its own lists.</summary>
-/// <param name="RevisionBound">A version below which nothing can have changed; the whole history where the two versions are one.</param>
+/// <summary>The changes to an object between two versions. Each data type has a subclass that lists its changes.</summary>
+/// <param name="RevisionBound">
+/// A version whose entries have the same effect at both versions. If the two versions are equal, it covers their whole history.
+/// </param>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind", UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType)]
 public abstract partial record ObjectDelta(DagVersion RevisionBound)
 {
-    /// <summary>A version below which nothing can have changed.</summary>
-    /// <remarks>It means something to the log alone that made it, so JSON is without it, and what is read from JSON is bounded by nothing.</remarks>
+    /// <summary>A version whose entries have the same effect at both versions, so that only later entries need to be compared.</summary>
+    /// <remarks>It is valid only for the log that created it, so it is not serialized. A deserialized delta has the empty version.</remarks>
     [JsonIgnore]
     public DagVersion RevisionBound { get; init; } = RevisionBound ?? DagVersion.Empty;
 
-    /// <summary>The version that has changed to this, for who writes on what was shown.</summary>
-    /// <remarks>Null in what is nested in another delta, and where more than 1,024 entries were written side by side.</remarks>
+    /// <summary>The object's version after these changes. Use it to base a write on the data that the user has seen.</summary>
+    /// <remarks>Null in a nested delta, and if the version has more than 1,024 concurrent heads.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Position? Version { get; init; }
 
-    /// <summary>Whether nothing changed.</summary>
+    /// <summary>True if nothing changed.</summary>
     public abstract bool IsEmpty { get; }
 
-    /// <summary>The bound for an object that observes no other: the meet of where the two versions part.</summary>
+    /// <summary>
+    /// Returns the revision bound for an object that depends on no other object: the history shared by all fork points of the two versions.
+    /// </summary>
     /// <remarks>
-    /// What only one version has lies above the places where they part. An entry below all of these is in the history of
-    /// all that differs, so nothing that differs is later on another branch, and no barrier of it can void the entry.
+    /// An entry in that history is an ancestor of every entry that only one version has. So none of the differing entries is concurrent with it,
+    /// and no barrier (an operation that wins over concurrent operations) among them can cancel it.
     /// </remarks>
     public static DagVersion BoundOf(DagLog log, DagVersion start, DagVersion end)
     {
@@ -45,10 +49,13 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
         return log.Meet([.. fork.Common.Select(entry => log.VersionOf(entry))]);
     }
 
-    /// <summary>The bound where entries count by what is concurrent with them: all that either version has besides stands on the whole of it.</summary>
+    /// <summary>
+    /// Returns the revision bound for objects in which concurrent entries can cancel each other.
+    /// Every other entry of the two versions descends from the whole bound.
+    /// </summary>
     /// <remarks>
-    /// An entry that is new can void an old one on a side branch, and that revive a third one, further down. None of them reaches below a version that
-    /// nothing is concurrent with. Where branches are entwined for long there may be none but the empty one.
+    /// A new entry can cancel an old entry on a side branch, which can in turn restore a still older entry. Such effects stop at a version
+    /// with which no entry is concurrent. If branches stay interleaved for a long time, only the empty version may qualify.
     /// </remarks>
     internal static DagVersion SealedBoundOf(DagLog log, DagVersion start, DagVersion end)
     {
@@ -64,10 +71,10 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
         return DagVersion.Empty;
     }
 
-    /// <summary>How often a bound is lowered before all is compared.</summary>
+    /// <summary>The maximum number of times that a revision bound is lowered. After that, the whole history is compared.</summary>
     internal const int LoweringRounds = 64;
 
-    /// <summary>The entries that either version has and the bound has not, each after its predecessors.</summary>
+    /// <summary>Returns the entries that are in either version but not in the bound, each after its predecessors.</summary>
     protected static IEnumerable<int> EntriesAbove(DagLog log, DagVersion bound, DagVersion start, DagVersion end)
     {
         var (before, after) = (log.EntriesBetween(bound, start), log.EntriesBetween(bound, end));

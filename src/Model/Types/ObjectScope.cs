@@ -2,10 +2,12 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Scope of an object in its log: all of it for a root, its own entries for a nested object.</summary>
+/// <summary>
+/// An object's access to its log, its payloads and other objects. A root object sees the whole log, and a nested object sees its own entries.
+/// </summary>
 /// <remarks>
-/// A nested object has no log of its own. Its genesis is the outer <c>add</c> entry that made it, its operations are the
-/// outer <c>update</c> entries that name it, its versions are the outer log's; its tags carry a prefix for each level.
+/// A nested object has no log of its own. The parent's <c>add</c> entry creates it, and the parent's <c>update</c> entries carry its operations.
+/// It uses the versions of the shared log, and its tag keys get one prefix for each level of nesting.
 /// Source: docs/protocol/views.md#nested-objects.
 /// </remarks>
 public sealed class ObjectScope
@@ -16,7 +18,7 @@ public sealed class ObjectScope
     private Spelling? _judged;
     private bool _areRulesFound = true;
 
-    /// <summary>The scope of a root object.</summary>
+    /// <summary>Creates the scope of a root object.</summary>
     public ObjectScope(ContentHash id, DagLog log, IPayloadSource payloads, TypeRegistry types, IForeignObjects foreign)
         : this(id, log, payloads, types, foreign, "", null)
     {
@@ -28,80 +30,91 @@ public sealed class ObjectScope
         (Proven, Authors) = (parent?.Proven ?? new(), parent?.Authors);
     }
 
-    /// <summary>The object's id: its create entry's hash, or for a nested object the hash of the outer entry that added it.</summary>
+    /// <summary>The object's id. It is the hash of the create entry, or for a nested object the hash of the entry that added it.</summary>
     public ContentHash Id { get; }
 
-    /// <summary>The log, shared by a root object and all that is nested in it.</summary>
+    /// <summary>The log, which a root object shares with all its nested objects.</summary>
     public DagLog Log { get; }
 
-    /// <summary>The types known here.</summary>
+    /// <summary>The registered data types.</summary>
     public TypeRegistry Types { get; }
 
-    /// <summary>The other root objects known here.</summary>
+    /// <summary>The other root objects that are available locally.</summary>
     public IForeignObjects Foreign { get; }
 
-    /// <summary>The scope of the object that this one is nested in; null for a root.</summary>
+    /// <summary>The scope of the containing object, or null for a root object.</summary>
     public ObjectScope? Parent { get; }
 
-    /// <summary>The object of ours that this one is nested in, whose authority covers it too; null for a root and in an original set.</summary>
+    /// <summary>
+    /// The containing native object, whose permissions also apply to this object. Null for a root object, and inside a TypeScript-compatible set.
+    /// </summary>
     public GuardedObject? Container { get; private init; }
 
-    /// <summary>Which entries are there for this object and all that is nested in it; null for all, the ordinary case.</summary>
-    /// <remarks>An entry that is not is looked through as one whose author lacked the right: see <see cref="SeenThrough"/>.</remarks>
+    /// <summary>
+    /// A filter by entry number that says which entries take effect in this object and its nested objects. Normally null, which means all entries.
+    /// </summary>
+    /// <remarks>A filtered-out entry is ignored as if its author lacked permission. See <see cref="SeenThrough"/>.</remarks>
     public Func<int, bool>? IsLive { get; private init; }
 
-    /// <summary>What decides outside of the log which entries count; null for nothing, the ordinary case.</summary>
+    /// <summary>Decides which entries take effect if the object's permissions are in another log. Normally null.</summary>
     internal IOutsideJudge? Outside { get; init; }
 
-    /// <summary>Rule set that the object follows: that of its root, but for one of ours in a set of the original's.</summary>
+    /// <summary>The rule set that the object follows. A nested object inherits it, except that a native object always uses the native rules.</summary>
     internal RuleSet Rules
     {
         get => _rules ?? Parent?.Rules ?? RuleSet.Ours;
         set => _rules = value;
     }
 
-    /// <summary>Spelling of the entry that is being judged; null where it has one text in all of them, and between entries.</summary>
+    /// <summary>
+    /// The form of canonical JSON that the entry being validated reveals. Null if the entry reveals no form, or if no entry is being validated.
+    /// </summary>
     internal Spelling? Judged
     {
         get => Parent is null ? _judged : Parent.Judged;
         set => _judged = value;
     }
 
-    /// <summary>Whether the log has told the rule set, or somebody has chosen it; until then it is assumed.</summary>
+    /// <summary>True if an entry or the caller has decided the rule set. False while the rule set is only assumed.</summary>
     internal bool AreRulesFound
     {
         get => _rules is null && Parent is not null ? Parent.AreRulesFound : _areRulesFound;
         set => _areRulesFound = value;
     }
 
-    /// <summary>What is here of an object of which only a part is; null for a whole one.</summary>
+    /// <summary>Describes which data a partial copy holds. Null for a full copy.</summary>
     internal IHeldPart? Held { get; init; }
 
-    /// <summary>Of the log that compares two snapshots of a part, whose entries are made up: the part as it is now. Null for any other.</summary>
+    /// <summary>The current partial copy, if this scope belongs to the synthetic log that compares two of its snapshots. Otherwise null.</summary>
     internal ReplicatedObject? Compared { get; init; }
 
-    /// <summary>Signatures that were found good before their entries are judged.</summary>
+    /// <summary>The signatures that were verified in advance, before their entries are validated.</summary>
     internal ProvenSignatures Proven { get; private init; }
 
-    /// <summary>Who wrote an entry, by its number, where payloads do not say: of a member of a space, the space does.</summary>
+    /// <summary>
+    /// Returns an entry's author by entry number, if the payloads do not name authors. For an object in a space, the space supplies the author.
+    /// </summary>
     internal Func<int, string?>? Authors { get; init; }
 
-    /// <summary>What makes nonces; null where nothing is written, or where whoever writes brings them.</summary>
+    /// <summary>Generates nonces for new operations. Null if the replica is read-only, or if the writer supplies the nonces.</summary>
     internal Stamper? Nonces { get; init; }
 
-    /// <summary>A root's scope in which some entries are void: what is opened on it shows what the others come to.</summary>
+    /// <summary>Returns a root scope that ignores some entries. An object opened on it shows the result of the remaining entries.</summary>
     /// <remarks>
-    /// The answers must stay the same as long as what is opened is used, since some types keep what they computed; for another choice
-    /// of entries open the object on another scope. Conditions, views, authorities and deltas follow it.
+    /// The filter applies to conditions, views, permissions and deltas. Its results must not change while the object is in use,
+    /// because some types cache their state. To use a different filter, open the object on a new scope.
     /// </remarks>
-    /// <param name="isLive">Whether an entry, by its number, is there.</param>
-    /// <exception cref="InvalidOperationException">The scope is a nested object's: its container must be seen through first.</exception>
+    /// <param name="isLive">Returns true for the numbers of the entries to include.</param>
+    /// <exception cref="InvalidOperationException">This is a nested object's scope. Apply the filter to the root object instead.</exception>
     public ObjectScope SeenThrough(Func<int, bool> isLive) =>
         Parent is null
             ? new(Id, Log, _payloads, Types, Foreign) { IsLive = isLive, Nonces = Nonces, Held = Held, Rules = Rules, AreRulesFound = AreRulesFound }
             : throw new InvalidOperationException("a nested object is seen through its container");
 
-    /// <summary>Which entries count for an object of this scope in views from a version, as a predicate for covers; null where all do.</summary>
+    /// <summary>
+    /// Returns a predicate for the entries that take effect as judged from a version, combining the object's and its containers'
+    /// permissions. Null means all entries.
+    /// </summary>
     internal Func<int, bool>? Counting(ObjectAuthority? authority, DagVersion from)
     {
         Func<int, bool>? outer;
@@ -112,7 +125,7 @@ public sealed class ObjectScope
         return entry => outer(entry) && own(entry);
     }
 
-    /// <summary>The lower bound of change between two versions for an object of this scope: of the log, and of the authorities over it.</summary>
+    /// <summary>Returns the revision bound between two versions, lowered for changes in the permissions of the object and its containers.</summary>
     internal DagVersion RevisionBoundOf(ObjectAuthority? authority, DagVersion start, DagVersion end)
     {
         var bound = Outside?.BoundOf(start, end) ?? ObjectDelta.BoundOf(Log, start, end);
@@ -124,25 +137,28 @@ public sealed class ObjectScope
         return bound;
     }
 
-    /// <summary>The highest entries of a history that are concurrent with a version, by the object's rule set, and pass.</summary>
+    /// <summary>
+    /// Returns the latest matching entries of <paramref name="from"/> that are concurrent with <paramref name="to"/>, as the object's rule
+    /// set defines concurrency.
+    /// </summary>
     internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate) =>
         Log.ConcurrentCover(from, to, filter, predicate, Rules.IsBesideVersionIfBesideATip);
 
-    /// <summary>Whether an entry is concurrent with a version, by the object's rule set.</summary>
+    /// <summary>Returns true if the entry is concurrent with the version, as the object's rule set defines concurrency.</summary>
     internal bool IsConcurrent(DagVersion version, int entry) => Log.IsConcurrent(version, entry, Rules.IsBesideVersionIfBesideATip);
 
-    /// <summary>The entries with a tag under a key of this object's by which views at a version can differ from those at an earlier one.</summary>
+    /// <summary>Returns this object's entries with the tag key whose effect can differ between an earlier version and <paramref name="at"/>.</summary>
     internal IReadOnlyList<int> EntriesSince(ObjectAuthority? authority, DagVersion before, DagVersion at, string key) =>
         Log.EntriesBetween(RevisionBoundOf(authority, before, at), at, TagFilter.OfKeys(_prefix + key));
 
-    /// <summary>The scope of a child of this object.</summary>
-    /// <param name="id">The child's id.</param>
-    /// <param name="container">This object, if it is one of our types.</param>
+    /// <summary>Returns the scope of an object that is nested in this object.</summary>
+    /// <param name="id">The nested object's id.</param>
+    /// <param name="container">This object if it has a native type, and otherwise null.</param>
     public ObjectScope Child(ContentHash id, GuardedObject? container = null) =>
         new(id, Log, _payloads, Types, Foreign, _prefix + ChildPrefix(id.ToString()), this) { Container = container, IsLive = IsLive, Nonces = Nonces,
             Held = Held, Outside = Outside };
 
-    /// <summary>The scope of a child of a type.</summary>
+    /// <summary>Returns the scope of a nested object of the given type. A native type gets the native rule set instead of inheriting the parent's.</summary>
     internal ObjectScope Child(ContentHash id, GuardedObject? container, IReplicatedType type)
     {
         var child = Child(id, container);
@@ -150,23 +166,25 @@ public sealed class ObjectScope
         return child;
     }
 
-    /// <summary>The scope of a part of an object of ours: the same level of the log, under that object's authority.</summary>
+    /// <summary>
+    /// Returns the scope for a component of a native object. It has the same id and nesting level, and the owner's permissions apply to it.
+    /// </summary>
     internal ObjectScope GovernedBy(GuardedObject owner) =>
         new(Id, Log, _payloads, Types, Foreign, _prefix, Parent)
         {
             Container = owner, IsLive = IsLive, Nonces = Nonces, Proven = Proven, Held = Held, Rules = Rules, Outside = Outside,
         };
 
-    /// <summary>A tag of this object as the log knows it.</summary>
+    /// <summary>Returns a tag with this object's nesting prefix added to the key, as the log stores it.</summary>
     public Tag Tag(string key, ContentHash value) => new(_prefix + key, value);
 
-    /// <summary>A tag of this object as the log knows it.</summary>
+    /// <summary>Returns a tag with this object's nesting prefix added to the key, as the log stores it.</summary>
     public Tag Tag(string key, string value) => new(_prefix + key, value);
 
-    /// <summary>All values that entries of this object have under a tag key, in no particular order.</summary>
+    /// <summary>Returns all distinct tags with the key on this object's entries, in no particular order.</summary>
     public IEnumerable<Tag> TagsWithKey(string key) => Log.TagValues(_prefix + key);
 
-    /// <summary>The values under a tag key of one entry, as this object sees it.</summary>
+    /// <summary>Returns one entry's tags that have the key at this object's nesting level.</summary>
     public IEnumerable<Tag> TagsOf(int entry, string key)
     {
         string full = _prefix + key;
@@ -176,20 +194,20 @@ public sealed class ObjectScope
         }
     }
 
-    /// <summary>Whether an entry has a tag of this object, or of one that is nested in it.</summary>
+    /// <summary>Returns true if the entry has a tag of this object or of an object nested in it.</summary>
     internal bool HasTagsOf(int entry) => Log.TagsOf(entry).Any(tag => tag.Key.StartsWith(_prefix, StringComparison.Ordinal));
 
-    /// <summary>The payload that an entry holds for this object: create or operation.</summary>
+    /// <summary>Returns this object's create payload or operation in an entry. For a nested object, the parents' wrappers are removed.</summary>
     public Literal.Map PayloadOf(int entry)
     {
         var outer = Parent is null ? _payloads.PayloadOf(Log.HashOf(entry)) : Parent.PayloadOf(entry);
         if (Parent is null) return outer;
-        // The outer payload is an update of this object, or the add that made it.
+        // The parent's payload is either an update of this object or the add operation that created it.
         return (Literal.Map)(outer["updatePayload"] ?? outer["element"])!;
     }
 
-    /// <summary>Reads something of each of these entries, and answers it in their order.</summary>
-    /// <remarks>Payloads are read in the order in which they were stored: in any other, each costs as much as its neighbours together.</remarks>
+    /// <summary>Calls <paramref name="read"/> for each entry, and returns the results in the order of <paramref name="entries"/>.</summary>
+    /// <remarks>The calls are made in log order. Payloads are stored in blocks, so each read in random order could unpack a whole block.</remarks>
     internal static T[] ReadEach<T>(IEnumerable<int> entries, Func<int, T> read)
     {
         int[] stored = [.. entries], order = [.. Enumerable.Range(0, stored.Length)];
@@ -199,36 +217,40 @@ public sealed class ObjectScope
         return found;
     }
 
-    /// <summary>The same as JSON text.</summary>
+    /// <summary>Returns the result of <see cref="PayloadOf"/> as JSON text.</summary>
     internal ReadOnlyMemory<byte> TextOf(int entry) => Parent is null ? _payloads.TextOf(Log.HashOf(entry)) : JsonText.Write(PayloadOf(entry));
 
-    /// <summary>An operation as nobody else makes it: with a stamp, if it has no nonce and this replica is there to write.</summary>
+    /// <summary>
+    /// Makes an operation unique by adding a nonce. The operation is unchanged if it already has a nonce, or if the replica generates no nonces.
+    /// </summary>
     /// <remarks>
-    /// Two equal operations on one version have one hash, so they would be one entry: two increments by 1 would count once, and whoever
-    /// removes what one person has added would remove unseen what another one adds at the same time.
-    /// An entry needs one nonce, so of nested operations the outermost has it. One with <see cref="Stamp.Shared"/> inside is meant to be equal.
+    /// Equal operations with equal predecessors have the same hash, and would become one entry. Two increments by 1 would then count once.
+    /// Removing Ann's addition would also remove Bob's equal concurrent addition.
+    /// One nonce per entry is enough, so only the outermost native operation gets it. An operation with <see cref="Stamp.Shared"/> is meant to be equal.
     /// </remarks>
     internal Literal.Map Once(Literal.Map operation) => Nonces is null || IsInOurs || operation.Has(GuardedObject.Nonce) || Stamp.In(operation) == Stamp.Shared
         ? operation : operation.With(GuardedObject.Nonce, Nonces.Next());
 
-    /// <summary>The stamp of an entry, whichever object of the log it is for; null if it has none.</summary>
+    /// <summary>Returns an entry's stamp (its time and author name), regardless of which nested object the entry changes. Null if it has no stamp.</summary>
     internal Stamp? StampOf(int entry) => Stamp.In(_payloads.PayloadOf(Log.HashOf(entry)));
 
-    /// <summary>The tag key under which a child's key appears in its parent.</summary>
+    /// <summary>Returns the prefix that a nested object's tag keys get in its parent.</summary>
     public static string ChildPrefix(string childId) => $"inner-{childId}-";
 
-    /// <summary>Tag key of the entries after which other operations may count than before, where <see cref="Outside"/> decides that.</summary>
+    /// <summary>The tag key of entries that can change which operations take effect according to <see cref="Outside"/>.</summary>
     internal const string OutsideKey = "outside";
 
     private bool IsInOurs => Container is not null || Parent is { IsInOurs: true };
 }
 
-/// <summary>Judge of the entries of an object whose rights are kept in another log.</summary>
+/// <summary>Decides which entries take effect in an object whose permissions are stored in another log.</summary>
 internal interface IOutsideJudge
 {
-    /// <summary>Which entries count in views from a version; null where all do.</summary>
+    /// <summary>Returns a predicate for the entries that take effect as judged from a version. Null means all entries.</summary>
     Func<int, bool>? Counts(DagVersion from);
 
-    /// <summary>A version below which as many count from either of two versions.</summary>
+    /// <summary>
+    /// Returns a version whose entries have the same effect whether they are judged from <paramref name="start"/> or from <paramref name="end"/>.
+    /// </summary>
     DagVersion BoundOf(DagVersion start, DagVersion end);
 }

@@ -2,19 +2,19 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>Signed operations of the original's types, in the way of the object's rule set.</summary>
+/// <summary>Signs and verifies operations of the types shared with the TypeScript version, in the format of the object's rule set.</summary>
 /// <remarks>
-/// The first rule set signs the payload alone, see <see cref="SignedPayload"/>. Later ones sign where it stands as well: the entry's predecessors,
-/// and the nested objects that lead to it. Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
+/// The oldest rule set signs only the payload (see <see cref="SignedPayload"/>). Later rule sets also sign the entry's predecessors
+/// and the path of nested objects. Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
 /// </remarks>
 internal static class OriginalSignature
 {
-    /// <summary>The payload with author and signature set, for an entry of the object on top of a position.</summary>
-    /// <param name="payload">The operation; of a nested object, its own.</param>
-    /// <param name="author">Who signs.</param>
-    /// <param name="scope">The object that the operation is on.</param>
+    /// <summary>Returns a copy of the payload with an author and a signature, for an entry with the given predecessors.</summary>
+    /// <param name="payload">The operation. For a nested object, this is the inner operation.</param>
+    /// <param name="author">The signing key.</param>
+    /// <param name="scope">The scope of the object that the operation changes.</param>
     /// <param name="prevEntryHashes">The entry's predecessors.</param>
-    /// <exception cref="ArgumentException">There are no predecessors, and the rule set names them: originals refuse such an entry.</exception>
+    /// <exception cref="ArgumentException">The rule set signs the predecessors, but there are none. The TypeScript version refuses such an entry.</exception>
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope scope, Position prevEntryHashes)
     {
         if (scope.Rules.BindsSignatures && prevEntryHashes.Count == 0) throw new ArgumentException("a signed entry has predecessors", nameof(prevEntryHashes));
@@ -22,9 +22,9 @@ internal static class OriginalSignature
         return authored.With(SignedPayload.Signature, Convert.ToBase64String(author.Sign(MessageOf(authored, scope.Rules, scope, prevEntryHashes))));
     }
 
-    /// <summary>Whether the payload was signed by the holder of a key, for this object and position where the rule set names them.</summary>
+    /// <summary>Returns true if the payload was signed with the key, in the format of the object's rule set.</summary>
     /// <remarks>
-    /// Errors: those of <see cref="SignedPayload.TryVerify"/>, and <see cref="RejectCode.OtherVersion"/> for what was signed in the way of another rule set.
+    /// Errors: those of <see cref="SignedPayload.TryVerify"/>, and <see cref="RejectCode.OtherVersion"/> if the signature is valid under another rule set.
     /// </remarks>
     public static bool TryVerify(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes, out Reject why)
     {
@@ -33,7 +33,7 @@ internal static class OriginalSignature
         foreach (var other in RuleSet.OfOriginals)
         {
             if (other.BindsSignatures == scope.Rules.BindsSignatures) continue;
-            // Under a weak key a signature fits any message, and tells nothing.
+            // Refuse weak keys, because their signatures fit every message and so do not reveal the rule set.
             if (!TryVerify(payload, key, other with { RefusesWeakSignatures = true }, scope, prevEntryHashes, out _)) continue;
             why = new(RejectCode.OtherVersion, $"it was signed as the original does at {other.Name}, and the object follows the rules of {scope.Rules.Name}");
             return false;
@@ -41,7 +41,7 @@ internal static class OriginalSignature
         return false;
     }
 
-    /// <summary>The same in the way of a rule set that need not be the object's.</summary>
+    /// <summary>Verifies the signature in the format of the given rule set, which may differ from the object's rule set.</summary>
     public static bool TryVerify(Literal.Map payload, PublicKey key, RuleSet rules, ObjectScope scope, Position prevEntryHashes, out Reject why)
     {
         why = default;
@@ -51,15 +51,15 @@ internal static class OriginalSignature
         return key.TryVerify(MessageOf(payload, rules, scope, prevEntryHashes), signature, rules.RefusesWeakSignatures, out why);
     }
 
-    /// <summary>The rule set in whose way a payload was signed, the object's own before others; null for none.</summary>
+    /// <summary>Returns the rule set under which the signature is valid, trying the object's own rule set first. Null if it is valid under none.</summary>
     public static RuleSet? RulesOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
         RuleSet.OfOriginals.Reverse().Prepend(scope.Rules).FirstOrDefault(rules => TryVerify(payload, key, rules, scope, prevEntryHashes, out _));
 
-    /// <summary>The signature of an operation that is to be judged, for who verifies it before.</summary>
+    /// <summary>Describes an operation's signature, so that it can be verified in a batch before the entry is validated.</summary>
     public static SignatureClaim ClaimOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
         new(payload, key, BindingOf(scope.Rules, scope, prevEntryHashes));
 
-    /// <summary>The bytes that are signed.</summary>
+    /// <summary>Returns the bytes to sign.</summary>
     public static byte[] MessageOf(Literal.Map payload, RuleSet rules, ObjectScope scope, Position prevEntryHashes)
     {
         var signed = SignedPayload.SignedPartOf(payload);

@@ -2,15 +2,17 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>A signature that will be checked when an entry is judged, found before that: whose it should be, and over what.</summary>
-/// <remarks>Immutable, so any thread can verify it. It says nothing of whether the entry is valid.</remarks>
+/// <summary>A signature to verify before its entry is validated, together with the expected key and the signed context.</summary>
+/// <remarks>A claim is immutable, so any thread can verify it. A valid signature does not imply a valid entry.</remarks>
 /// <param name="Payload">The signed payload.</param>
-/// <param name="Key">The key of the author that it names.</param>
-/// <param name="Binding">Where the entry stands, and how it is signed.</param>
+/// <param name="Key">The public key of the author that the payload names.</param>
+/// <param name="Binding">The entry's object, predecessors and signature format.</param>
 internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, SignatureBinding Binding)
 {
-    /// <summary>Those of the claims that are true.</summary>
-    /// <remarks>They are verified together, and only if that fails each alone: a wrong one costs its sender a little time, and no verdict.</remarks>
+    /// <summary>Returns the claims whose signatures are valid.</summary>
+    /// <remarks>
+    /// The claims are verified as one batch, and individually only if the batch fails. So an invalid signature costs time, but does not affect other results.
+    /// </remarks>
     public static IReadOnlyList<SignatureClaim> Verify(IReadOnlyList<SignatureClaim> claims)
     {
         var possible = new List<SignatureClaim>(claims.Count);
@@ -22,10 +24,10 @@ internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, Signat
         return batch.Verify() ? possible : [.. possible.Where(claim => claim.Key.TryVerify(claim.Message, claim.ReadSignature(), out _))];
     }
 
-    /// <summary>What is signed.</summary>
+    /// <summary>The signed bytes.</summary>
     public byte[] Message => Binding.MessageOf(Payload);
 
-    /// <summary>The signature; null where the payload has none that can be one.</summary>
+    /// <summary>Returns the decoded signature, or null if it is missing, malformed, or weak under a rule set that refuses weak signatures.</summary>
     public byte[]? ReadSignature()
     {
         if (Binding.TypeId is null)
@@ -38,20 +40,20 @@ internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, Signat
     }
 }
 
-/// <summary>Object and position of a signed operation, which its signature names in most rule sets.</summary>
-/// <param name="Scope">The object.</param>
-/// <param name="TypeId">Type id, where it is signed as in <see cref="BoundSignature"/>; null for <see cref="OriginalSignature"/>.</param>
+/// <summary>The context of a signed operation: its object and its predecessors. In most rule sets, the signature covers this context.</summary>
+/// <param name="Scope">The object's scope.</param>
+/// <param name="TypeId">The type id for the format of <see cref="BoundSignature"/>, or null for the format of <see cref="OriginalSignature"/>.</param>
 /// <param name="PrevEntryHashes">The entry's predecessors.</param>
 internal sealed record SignatureBinding(ObjectScope Scope, string? TypeId, Position PrevEntryHashes)
 {
-    /// <summary>Rule set in whose way it is signed; kept here since the object may turn out to follow another while other threads verify.</summary>
+    /// <summary>The rule set that defines the signature format. It is captured because the object's rule set can change while other threads verify.</summary>
     public RuleSet Rules { get; init; } = RuleSet.Ours;
 
-    /// <summary>What is signed.</summary>
+    /// <summary>Returns the signed bytes for a payload in this context.</summary>
     public byte[] MessageOf(Literal.Map payload) => TypeId is null
         ? OriginalSignature.MessageOf(payload, Rules, Scope, PrevEntryHashes) : BoundSignature.MessageOf(payload, Scope, TypeId, PrevEntryHashes);
 
-    /// <summary>Whether the same payload has the same message under both.</summary>
+    /// <summary>Returns true if both bindings produce the same signed bytes for any payload.</summary>
     public bool IsSameAs(SignatureBinding other) =>
         Scope.Id == other.Scope.Id && TypeId == other.TypeId && Rules == other.Rules && PrevEntryHashes.Equals(other.PrevEntryHashes);
 }

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Operation of a type in words, such as <c>set FIELD=VALUE</c>, and the payload that it comes to.</summary>
+/// <summary>An operation that can be invoked by name, such as <c>set FIELD=VALUE</c>. It converts the arguments into payloads.</summary>
 /// <remarks>
-/// <c>N</c> is a whole number, <c>FIELD</c> and <c>TEXT</c> are texts, <c>INDEX</c>, <c>FROM</c> and <c>BEFORE</c> are places, <c>VALUE</c> is anything.
-/// With <c>...</c> at the end it takes several.
+/// In the syntax, <c>N</c> is an integer, <c>FIELD</c> and <c>TEXT</c> are strings, and <c>VALUE</c> is any value.
+/// <c>INDEX</c>, <c>FROM</c> and <c>BEFORE</c> are indexes. A trailing <c>...</c> allows further arguments.
 /// </remarks>
 public sealed class TypeOperation
 {
@@ -13,9 +13,9 @@ public sealed class TypeOperation
     private readonly string[] _kinds;
     private readonly bool _takesSeveral;
 
-    /// <summary>An operation whose payload depends on its arguments alone.</summary>
-    /// <param name="words">The word, and what it takes.</param>
-    /// <param name="make">Makes the payload of arguments that fit.</param>
+    /// <summary>Creates an operation whose payload depends only on its arguments.</summary>
+    /// <param name="words">The operation's name, followed by the syntax of its arguments.</param>
+    /// <param name="make">Builds the payload from arguments that match the syntax.</param>
     public TypeOperation(string words, Func<Literal[], Literal.Map> make) : this(words, (given, _, _) => [make(given)]) { }
 
     private TypeOperation(string words, Func<Literal[], ReplicatedObject?, DagVersion?, IEnumerable<Literal.Map>> make)
@@ -24,27 +24,27 @@ public sealed class TypeOperation
         _kinds = Takes.Split(["=", ".."], StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>An operation whose payload depends on the rules of the object; without one, on those of our own types.</summary>
+    /// <summary>Creates an operation whose payload depends on the object's rule set. If no object is given, the native rules apply.</summary>
     internal static TypeOperation On<T>(string words, Func<Literal[], T?, Literal.Map> make) where T : ReplicatedObject =>
         new(words, (given, on, _) => [make(given, on as T)]);
 
-    /// <summary>An operation on places in what an object shows at a version; it can come to several payloads.</summary>
+    /// <summary>Creates an operation that takes indexes into the object's value at a version. It can produce several payloads.</summary>
     internal static TypeOperation At<T>(string words, Func<Literal[], T, DagVersion, IEnumerable<Literal.Map>> make) where T : ReplicatedObject =>
         new(words, (given, on, at) => make(given, (T)on!, at!)) { IsOnPlaces = true };
 
-    /// <summary>The word and what it takes.</summary>
+    /// <summary>The operation's name and argument syntax, such as <c>set FIELD=VALUE</c>.</summary>
     public string Words { get; }
 
-    /// <summary>The word.</summary>
+    /// <summary>The operation's name, such as <c>set</c>.</summary>
     public string Word => Words.Split(' ')[0];
 
-    /// <summary>What it takes; empty for nothing.</summary>
+    /// <summary>The syntax of the arguments, such as <c>FIELD=VALUE</c>. Empty if there are no arguments.</summary>
     public string Takes => Words[Word.Length..].TrimStart();
 
-    /// <summary>Whether it can only be made where the object is.</summary>
+    /// <summary>True if the operation takes indexes, so that building its payloads requires the object.</summary>
     internal bool IsOnPlaces { get; private init; }
 
-    /// <summary>Whether these are arguments for it.</summary>
+    /// <summary>Returns true if the number and kinds of the arguments match the syntax.</summary>
     public bool Fits(Literal[] arguments)
     {
         bool isCountRight = arguments.Length == _kinds.Length || (_takesSeveral && arguments.Length > _kinds.Length);
@@ -58,19 +58,19 @@ public sealed class TypeOperation
         };
     }
 
-    /// <summary>The payloads that it comes to; with the object and a version, for one on places.</summary>
-    /// <exception cref="ArgumentException">It does not take these arguments, or there is no such place.</exception>
+    /// <summary>Builds the operation's payloads. An operation that takes indexes also needs the object and a version.</summary>
+    /// <exception cref="ArgumentException">The arguments do not match the syntax, or an index is out of range.</exception>
     internal IEnumerable<Literal.Map> Make(Literal[] arguments, ReplicatedObject? on = null, DagVersion? at = null) =>
         Fits(arguments)
             ? _make(arguments, on, at)
             : throw new ArgumentException($"'{Word}' takes {(Takes.Length == 0 ? "nothing" : Takes)}");
 
-    /// <summary>The number that an argument says.</summary>
-    /// <exception cref="ArgumentException">It is no whole number.</exception>
+    /// <summary>Converts an argument, given as a number or as a string, to an integer.</summary>
+    /// <exception cref="ArgumentException">The argument is not an integer.</exception>
     public static long Whole(Literal argument) =>
         TryWhole(argument, out long number) ? number : throw new ArgumentException($"{argument} is not a whole number");
 
-    // -1 is the end.
+    // Converts an argument to an index. The argument -1 means the end.
     internal static int Place(Literal argument, int end) => Whole(argument) switch
     {
         -1 => end,
@@ -78,7 +78,7 @@ public sealed class TypeOperation
         var none => throw new ArgumentException($"there is no index {none}"),
     };
 
-    // A number of JSON is a double: larger ones are texts.
+    // Integers beyond 2^53 must be passed as strings, because JSON numbers are doubles.
     private static bool TryWhole(Literal literal, out long number)
     {
         if (literal is Literal.String text) return long.TryParse(text.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);

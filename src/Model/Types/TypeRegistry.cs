@@ -2,41 +2,43 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types;
 
-/// <summary>The types that a node can interpret, by type id.</summary>
+/// <summary>The data types that a node can interpret, indexed by type id.</summary>
 public sealed partial class TypeRegistry
 {
     private readonly Dictionary<string, IReplicatedType> _types = new(StringComparer.Ordinal);
 
-    /// <summary>A registry of the types given.</summary>
-    /// <exception cref="ArgumentException">Two types have one id.</exception>
+    /// <summary>Creates a registry of the given types.</summary>
+    /// <exception cref="ArgumentException">Two types have the same id.</exception>
     public TypeRegistry(params ReadOnlySpan<IReplicatedType> types)
     {
         foreach (var type in types) _types.Add(type.TypeId, type);
     }
 
-    /// <summary>These types and more.</summary>
-    /// <exception cref="ArgumentException">Two types have one id.</exception>
+    /// <summary>Returns a new registry with this registry's types and the given types.</summary>
+    /// <exception cref="ArgumentException">Two types have the same id.</exception>
     public TypeRegistry With(params ReadOnlySpan<IReplicatedType> types) =>
         new([.. _types.Values, .. types]) { RelaysUnknown = RelaysUnknown, OriginalRules = OriginalRules };
 
-    /// <summary>These types, with another <see cref="OriginalRules"/>.</summary>
+    /// <summary>Returns a copy of this registry with a different <see cref="OriginalRules"/>.</summary>
     internal TypeRegistry Assuming(RuleSet rules) => new([.. _types.Values]) { RelaysUnknown = RelaysUnknown, OriginalRules = rules };
 
-    /// <summary>Whether objects of unknown types are kept and relayed unread (default), rather than refused.</summary>
+    /// <summary>True (the default) if objects of unknown types are stored and relayed without being interpreted. False if they are refused.</summary>
     /// <remarks>Source: docs/protocol/types.md.</remarks>
     public bool RelaysUnknown { get; init; } = true;
 
-    /// <summary>Rule set that is assumed of objects of the original's types whose log has not told theirs yet.</summary>
+    /// <summary>The rule set to assume for an <c>hhs/*</c> object until one of its entries decides the rule set.</summary>
     internal RuleSet OriginalRules { get; init; } = RuleSet.Newest;
 
-    /// <summary>Rule set that a new object follows.</summary>
-    /// <param name="create">Its create payload.</param>
-    /// <param name="chosen">What it is to follow if it is of one of the original's types; null for <see cref="OriginalRules"/>.</param>
+    /// <summary>Returns the rule set for a new object.</summary>
+    /// <param name="create">The object's create payload.</param>
+    /// <param name="chosen">The rule set to use for an <c>hhs/*</c> type, or null for <see cref="OriginalRules"/>.</param>
     internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen = null) =>
         RuleSet.IsOfOriginal(create.Text("type") ?? "") ? chosen ?? OriginalRules : RuleSet.Ours;
 
-    /// <summary>The same where objects are here already.</summary>
-    /// <remarks>A program finds its own object by equal options, also one that an earlier version spelled otherwise.</remarks>
+    /// <summary>Returns the rule set for a new object, preferring a rule set under which the object already exists locally.</summary>
+    /// <remarks>
+    /// An app finds its object again by passing equal options. That must also work if an earlier release hashed the create payload differently.
+    /// </remarks>
     internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen, Func<ContentHash, bool> isHere)
     {
         var rules = RulesOf(create, chosen);
@@ -44,32 +46,32 @@ public sealed partial class TypeRegistry
         return RuleSet.OfOriginals.FirstOrDefault(other => isHere(CreateEntry(create, other).Hash)) ?? rules;
     }
 
-    /// <summary>The create entry of a new object, whose hash is the object's id: it depends on the rule set.</summary>
+    /// <summary>Returns a new object's create entry. Its hash is the object's id, and can depend on the rule set.</summary>
     internal Entry CreateEntry(Literal.Map create, RuleSet? chosen = null) => Entry.Make(create, Position.Empty, RulesOf(create, chosen).Spelling);
 
-    /// <summary>Rule set that an object follows as far as its create entry tells.</summary>
+    /// <summary>Returns the rule set that a create entry reveals, or the assumed rule set if it reveals none.</summary>
     /// <remarks>
-    /// A control character tells, since no text with one can be of both spellings. A long array does not, as peers could show one text as two payloads; of
-    /// these either is taken, for in create payloads the order says nothing.
+    /// A control character reveals the rule set, because its text is valid in only one form of canonical JSON. A long array does not, because
+    /// one text could stand for two payloads. Both payloads are accepted, since the order of an array has no meaning in a create payload.
     /// </remarks>
     internal RuleSet RulesToldBy(Entry create, RuleSet? chosen = null)
     {
         string typeId = (create.Payload as Literal.Map)?.Text("type") ?? "";
         if (!RuleSet.IsOfOriginal(typeId)) return RuleSet.Ours;
-        if (!TryGet(typeId, out _)) return RuleSet.Newest;   // relayed unread
+        if (!TryGet(typeId, out _)) return RuleSet.Newest;   // An object of an unknown type is only relayed.
         var assumed = chosen ?? OriginalRules;
         if (!TwoTexts.Of(create.Payload).HasFlag(TextDifference.Escapes)) return assumed;
         return CanonicalJson.Hash(create.Payload, assumed.Spelling) == create.Header.PayloadHash
             ? assumed : RuleSet.OfOriginals.Last(rules => rules.Spelling != assumed.Spelling);
     }
 
-    /// <summary>The type with an id, if it is known.</summary>
+    /// <summary>Finds the type with the given id. Returns false if the type is not registered.</summary>
     public bool TryGet(string typeId, [NotNullWhen(true)] out IReplicatedType? type) => _types.TryGetValue(typeId, out type);
 
-    /// <summary>The description of the type with an id; null if it has none, or is not known.</summary>
+    /// <summary>Returns the description of a type, or null if the type is not registered or has no description.</summary>
     public TypeDescription? Describe(string typeId) => TryGet(typeId, out var type) ? type.Description : null;
 
-    /// <summary>The descriptions of all types, in the order of their names.</summary>
+    /// <summary>The descriptions of all types, sorted by name.</summary>
     public IReadOnlyList<TypeDescription> Descriptions =>
         field ??= [.. _types.Values
             .Select(type => type.Description)
@@ -77,7 +79,7 @@ public sealed partial class TypeRegistry
             .DistinctBy(type => type.Name)
             .OrderBy(type => type.Name, StringComparer.Ordinal)];
 
-    /// <summary>The descriptions of the types whose objects can be in others.</summary>
+    /// <summary>The descriptions of the types whose objects can be nested in other objects.</summary>
     public IReadOnlyList<TypeDescription> Nestable =>
         field ??= [.. Descriptions.Where(one => _types.Values.Any(type => type.CanBeNested && type.Description?.Name == one.Name))];
 }

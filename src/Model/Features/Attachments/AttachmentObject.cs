@@ -2,7 +2,9 @@ using Hhs.Model.Types.Opaque;
 
 namespace Hhs.Model.Types.Attachments;
 
-/// <summary>One attachment. Its create entry names every piece, so all replicas have beginnings of one chain: piece k is entry k + 1.</summary>
+/// <summary>
+/// The log of one attachment. Its create entry lists the hash of every piece, so each replica holds a prefix of the same chain. Piece k is entry k + 1.
+/// </summary>
 /// <remarks>Source: docs/protocol/attachments.md#the-object.</remarks>
 internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : ReplicatedObject(scope)
 {
@@ -11,16 +13,16 @@ internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : 
     /// <inheritdoc/>
     public override string TypeId => AttachmentType.Id;
 
-    /// <summary>Number of pieces that it has when it is whole.</summary>
+    /// <summary>The number of pieces in the complete attachment.</summary>
     public int Pieces => _hashes.Length / ContentHash.SizeBytes;
 
-    /// <summary>The payload hash of a piece. Safe on any thread.</summary>
+    /// <summary>Returns the payload hash of a piece. Any thread may call it.</summary>
     public ContentHash HashOf(int piece) => ContentHash.FromDigest(_hashes.AsSpan(piece * ContentHash.SizeBytes, ContentHash.SizeBytes));
 
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at) => Check(payload, CanonicalJson.Hash(payload), at.Tips.Length, at);
 
-    /// <summary>Counts of entries: without the key nothing more can be said.</summary>
+    /// <summary>Returns only counts of entries, because the pieces cannot be read without the key.</summary>
     public override OpaqueDelta Delta(DagVersion start, DagVersion end) => new(
         Scope.Log.EntriesBetween(start, end).Count, Scope.Log.EntriesBetween(end, start).Count, ObjectDelta.BoundOf(Scope.Log, start, end));
 

@@ -4,19 +4,19 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types.Attachments;
 
-/// <summary>Payloads of an attachment: the list of its pieces' hashes, and the pieces.</summary>
+/// <summary>Builds and parses an attachment's payloads: the create payload with the pieces' hashes, and the pieces themselves.</summary>
 /// <remarks>Source: docs/protocol/attachments.md#the-object.</remarks>
 internal static class AttachmentPayloads
 {
-    /// <summary>The create payload.</summary>
-    /// <param name="hashes">The payload hashes of all pieces, one after another.</param>
+    /// <summary>Returns the create payload.</summary>
+    /// <param name="hashes">The concatenated payload hashes of all pieces.</param>
     public static Literal.Map Create(ReadOnlySpan<byte> hashes) =>
         Literal.Map.Of(("action", "create"), ("pieces", Convert.ToBase64String(hashes)), ("type", AttachmentType.Id));
 
-    /// <summary>The payload of a sealed piece, which nobody may change from now on.</summary>
+    /// <summary>Returns the payload for an encrypted piece. The array is not copied, so do not change it afterwards.</summary>
     public static Literal.Map Piece(byte[] box) => Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(box)));
 
-    /// <summary>Number of pieces that a create payload lists; null if it is no valid one of an attachment.</summary>
+    /// <summary>Returns the number of pieces in a create payload, or null if it is not a valid create payload of an attachment.</summary>
     public static int? PiecesOf(Literal create)
     {
         if (create is not Literal.Map { Count: 3 } map || map.Text("action") != "create" || map.Text("type") != AttachmentType.Id) return null;
@@ -24,14 +24,14 @@ internal static class AttachmentPayloads
         return bytes / ContentHash.SizeBytes is var count and <= Pieces.CountMax ? count : null;
     }
 
-    /// <summary>Whether a payload has the form of a piece.</summary>
+    /// <summary>Returns true if the payload has the format of a piece.</summary>
     public static bool IsPiece(Literal payload) => BytesOf(payload) is { } text && (text.Bytes?.Length ?? BytesIn(text.Value)) is > 0 and <= Pieces.SealedBytes;
 
-    /// <summary>Whether stored JSON text begins as the payloads of attachments do.</summary>
+    /// <summary>Returns true if stored JSON starts like one of an attachment's payloads.</summary>
     public static bool IsText(ReadOnlyMemory<byte> json) =>
         PieceJson.BoxOf(json) is not null || json.Span.StartsWith(PieceJson.Opening) || json.Span.StartsWith(CreateOpening);
 
-    /// <summary>The sealed piece in stored JSON text; false unless <see cref="PieceJson"/> gives the same text back.</summary>
+    /// <summary>Extracts the encrypted piece from stored JSON. Returns false unless <see cref="PieceJson"/> would reproduce exactly the same text.</summary>
     public static bool TryReadPiece(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out byte[]? box)
     {
         box = PieceJson.BoxOf(json) is { Length: > 0 and <= Pieces.SealedBytes } held ? held : null;
@@ -46,10 +46,12 @@ internal static class AttachmentPayloads
         return box is not null;
     }
 
-    /// <summary>The JSON text of any payload; of one that <see cref="Piece"/> made, a <see cref="PieceJson"/>.</summary>
+    /// <summary>Returns the JSON of any payload. For a payload from <see cref="Piece"/>, the text is a lazily written <see cref="PieceJson"/>.</summary>
     public static ReadOnlyMemory<byte> TextOf(Literal payload) => BytesOf(payload)?.Bytes is { } box ? PieceJson.Of(box) : JsonText.Write(payload);
 
-    /// <summary>Number of bytes in Base64 text; null unless it is their one spelling. So a store may keep the bytes in its place.</summary>
+    /// <summary>
+    /// Returns the decoded length of Base64 text, or null if the text is not canonical. A store can replace canonical text with its bytes without loss.
+    /// </summary>
     public static int? BytesIn(string? text) =>
         text is not null && Base64.IsValid(text, out int bytes) && Base64.GetMaxEncodedToUtf8Length(bytes) == text.Length ? bytes : null;
 

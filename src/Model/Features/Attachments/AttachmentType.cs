@@ -1,19 +1,19 @@
 namespace Hhs.Model.Types.Attachments;
 
-/// <summary>Attachments, <c>hhs-actors/attachment_v1</c>: a log that can hold one encrypted file and nothing else.</summary>
+/// <summary>The attachment type, <c>hhs-actors/attachment_v1</c>. Its log holds exactly one encrypted file.</summary>
 /// <remarks>Source: docs/protocol/attachments.md.</remarks>
 internal sealed class AttachmentType : IReplicatedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/attachment_v1";
 
-    /// <summary>On the create entry: the index tells an attachment, without its long create payload.</summary>
+    /// <summary>The tag on the create entry that identifies an attachment without reading its long create payload.</summary>
     public static readonly Tag Mark = new("attachment", "t");
 
     /// <inheritdoc/>
     public string TypeId => Id;
 
-    /// <summary>False: each is fetched and deleted by itself.</summary>
+    /// <summary>Always false, because each attachment is downloaded and deleted separately.</summary>
     public bool CanBeNested => false;
 
     /// <inheritdoc/>

@@ -4,10 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Model.Json;
 
-/// <summary>JSON text of an attachment's piece that is written only when somebody reads it.</summary>
+/// <summary>The JSON text of an attachment piece, which is generated only when it is read.</summary>
 /// <remarks>
-/// Messages and stores hold the sealed bytes, and the text is so long that it goes to the large object heap. As memory it passes
-/// wherever a payload does, and tells its length for free. Its <c>Span</c> writes the text, so ask <see cref="BoxOf"/> first.
+/// Messages and stores need only the encrypted bytes, and the text is long enough for the large object heap. As a <c>ReadOnlyMemory</c>, it can be passed
+/// like any other payload, and its length is known without generating it. Reading <c>Span</c> generates the text, so try <see cref="BoxOf"/> first.
 /// </remarks>
 internal sealed class PieceJson(byte[] box) : MemoryManager<byte>
 {
@@ -21,14 +21,14 @@ internal sealed class PieceJson(byte[] box) : MemoryManager<byte>
 
     private byte[] Text => field ??= JsonText.Write(Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(_box))));
 
-    /// <summary>The text of a sealed piece, which nobody may change from now on.</summary>
+    /// <summary>Returns the lazy JSON of an encrypted piece. The array is not copied, so do not change it afterwards.</summary>
     public static ReadOnlyMemory<byte> Of(byte[] box)
     {
         var json = new PieceJson(box);
         return json.CreateMemory(json.Length);
     }
 
-    /// <summary>The sealed piece of a whole text that <see cref="Of"/> gave; null for any other text.</summary>
+    /// <summary>Returns the encrypted piece if the memory is an unsliced result of <see cref="Of"/>, and otherwise null.</summary>
     public static byte[]? BoxOf(ReadOnlyMemory<byte> json) =>
         MemoryMarshal.TryGetMemoryManager(json, out PieceJson? piece) && json.Length == piece.Length ? piece._box : null;
 
@@ -36,7 +36,7 @@ internal sealed class PieceJson(byte[] box) : MemoryManager<byte>
 
     public override MemoryHandle Pin(int elementIndex = 0) => Text.AsMemory(elementIndex).Pin();
 
-    public override void Unpin() { }   // the handle is the array's own
+    public override void Unpin() { }   // The handle from Pin unpins the array itself.
 
     protected override void Dispose(bool disposing) { }
 }

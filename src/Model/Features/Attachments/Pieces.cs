@@ -5,11 +5,11 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Types.Attachments;
 
-/// <summary>Pieces of an attachment's file: padding, cutting and encryption.</summary>
+/// <summary>Pads an attachment's file, splits it into pieces, and encrypts the pieces.</summary>
 /// <remarks>Source: docs/protocol/attachments.md#the-file.</remarks>
 internal static class Pieces
 {
-    /// <summary>Length of a file with the zeros that hide its exact size.</summary>
+    /// <summary>Returns a file's length after it is padded with zeros to hide its exact size.</summary>
     public static long PaddedLength(long size)
     {
         int digits = 64 - BitOperations.LeadingZeroCount((ulong)size);
@@ -17,16 +17,16 @@ internal static class Pieces
         return (size + step - 1) / step * step;
     }
 
-    /// <summary>Number of pieces of a file. The last ones of a large file can be all padding.</summary>
+    /// <summary>Returns the number of pieces for a file size. The last pieces of a large file can consist entirely of padding.</summary>
     public static int CountOf(long size) => (int)((PaddedLength(size) + Bytes - 1) / Bytes);
 
-    /// <summary>Length of a piece before it is sealed, with padding.</summary>
+    /// <summary>Returns the length of a piece before encryption, including padding.</summary>
     public static int LengthOf(long size, int number) => (int)Math.Min(Bytes, PaddedLength(size) - ((long)number * Bytes));
 
-    /// <summary>Number of the file's own bytes in a piece.</summary>
+    /// <summary>Returns how many bytes of a piece are file content rather than padding.</summary>
     public static int FilledOf(long size, int number) => (int)Math.Clamp(size - ((long)number * Bytes), 0, Bytes);
 
-    /// <summary>Encrypts a piece. Two different pieces with one key and number must never both be shown.</summary>
+    /// <summary>Encrypts a piece. Never publish two different pieces with the same key and number, because that would reuse the nonce.</summary>
     public static byte[] Seal(ReadOnlySpan<byte> key, int number, ReadOnlySpan<byte> piece)
     {
         var box = new byte[piece.Length + SealedBox.Overhead];
@@ -35,7 +35,7 @@ internal static class Pieces
         return box;
     }
 
-    /// <summary>Decrypts a piece; null if it was not sealed with this key and number.</summary>
+    /// <summary>Decrypts a piece. Returns null if it was not encrypted with this key and number.</summary>
     public static byte[]? Open(ReadOnlySpan<byte> key, int number, ReadOnlySpan<byte> box)
     {
         if (box.Length < SealedBox.Overhead) return null;
@@ -51,17 +51,18 @@ internal static class Pieces
         return SealedBox.Under(Derivation.Of(key, "attachment", counter));
     }
 
-    /// <summary>Length of every piece but the last.</summary>
+    /// <summary>The unencrypted length of every piece except the last, in bytes.</summary>
     public const int Bytes = 65_536;
 
-    /// <summary>The same when it is sealed; a longer one is refused.</summary>
+    /// <summary>The encrypted length of a full piece, in bytes. A longer piece is refused.</summary>
     public const int SealedBytes = Bytes + SealedBox.Overhead;
 
-    /// <summary>Most pieces of an attachment; a create entry with more is refused.</summary>
+    /// <summary>The maximum number of pieces in an attachment. A create entry with more is refused.</summary>
     public const int CountMax = 16_384;
 
-    /// <summary>Longest file; a longer one is refused as <see cref="RejectCode.OverLimit"/>.</summary>
+    /// <summary>The maximum file size, in bytes. A larger file is refused as <see cref="RejectCode.OverLimit"/>.</summary>
     public const long FileBytesMax = (long)CountMax * Bytes;
 
-    private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];   // every key seals one piece
+    // A fixed nonce is safe, because each derived key encrypts only one piece.
+    private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 }

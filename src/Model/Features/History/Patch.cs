@@ -2,10 +2,11 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Three-way merge, as <c>git revert</c> makes one: the operations on top of <c>now</c> that lead from <c>from</c> to <c>to</c> there.</summary>
+/// <summary>Computes the operations for an undo, revert or restore, as a three-way merge like <c>git revert</c>.</summary>
 /// <remarks>
-/// Whatever <c>now</c> shows otherwise than <c>from</c> stays, and what is so already is not done again. For an undo, <c>to</c> is <c>from</c> without
-/// the entries that are undone. So a step is one patch, however many writes of others lie between its entries. Source: docs/undo.md.
+/// The patch applies the difference between the versions <c>from</c> and <c>to</c> on top of <c>now</c>. Data that has changed between <c>from</c>
+/// and <c>now</c> is left alone, and changes that are already in effect are not repeated. For an undo, <c>to</c> is <c>from</c> without the undone entries.
+/// So one undo step is one patch, even if other users wrote between its entries. Source: docs/undo.md.
 /// </remarks>
 internal sealed class Patch
 {
@@ -17,45 +18,51 @@ internal sealed class Patch
     private Patch(DagLog log, DagVersion from, DagVersion to, DagVersion now, HashSet<int>? undone) =>
         (_log, _from, _to, Now, _undone) = (log, from, to, now, undone);
 
-    /// <summary>Takes back entries of the history of <paramref name="now"/>, and passes over those that have no undo.</summary>
+    /// <summary>
+    /// Creates a patch that undoes the given entries from the history of <paramref name="now"/>. Changes that do not support undo are skipped.
+    /// </summary>
     public static Patch Undo(DagLog log, IReadOnlyList<int> entries, DagVersion now)
     {
         var from = log.MinimalVersionOf(entries);
         return new(log, from, from, now, [.. entries]) { IsLenient = true };
     }
 
-    /// <summary>Takes back what a version has and an earlier one has not.</summary>
+    /// <summary>Creates a patch that reverts the entries which are in <paramref name="version"/> but not in <paramref name="before"/>.</summary>
     public static Patch Revert(DagLog log, DagVersion version, DagVersion before, DagVersion now)
     {
         var from = log.MinimalVersionOf([.. version.Tips, .. before.Tips]);
         return new(log, from, from, now, [.. log.EntriesBetween(before, version)]);
     }
 
-    /// <summary>Makes <paramref name="now"/> show what a version of its history does.</summary>
+    /// <summary>Creates a patch that changes the data at <paramref name="now"/> back to the data at an earlier version.</summary>
     public static Patch Restore(DagLog log, DagVersion version, DagVersion now) => new(log, now, version, now, null);
 
-    /// <summary>Whether an object shows something else now than at a version.</summary>
+    /// <summary>Returns true if the object's data at <paramref name="now"/> differs from its data at an earlier version.</summary>
     public static bool Differs(ReplicatedObject target, DagVersion version, DagVersion now)
     {
         var back = new Patch(target.Scope.Log, now, version, now, null) { IsLenient = true };
         return back.For(target).Any() || back._hasPassedOver;
     }
 
-    /// <summary>The version that the operations are for.</summary>
+    /// <summary>The version on top of which the operations will be written.</summary>
     public DagVersion Now { get; }
 
-    /// <summary>Whether <c>from</c> is <c>now</c>: then nothing of others is spared.</summary>
+    /// <summary>True for a restore. Then <c>from</c> equals <c>now</c>, so other users' later changes are reverted too.</summary>
     public bool IsRestore => _undone is null;
 
-    /// <summary>Whether it takes back one writer's own step, or only compares. A revert or restore is whole, and others may write it, too.</summary>
+    /// <summary>
+    /// True for a user's own undo and for a comparison, which skip changes that do not support undo.
+    /// False for a revert or restore, which must be complete and which other users may write too.
+    /// </summary>
     public bool IsLenient { get; private init; }
 
     private ILookup<string, int> UndoneByKey => field ??= _undone!.Order()
         .SelectMany(entry => _log.TagsOf(entry).Select(tag => (tag.Key, Entry: entry)).Distinct())
         .ToLookup(each => each.Key, each => each.Entry, StringComparer.Ordinal);
 
-    /// <summary>The operations for an object, bare of signature, and mostly of nonce. Each is valid at <see cref="Now"/>, and on top of the others.</summary>
-    /// <exception cref="ArgumentException">The object, or something in it that has changed, has no undo.</exception>
+    /// <summary>Returns the patch's operations for an object. They are unsigned, and most have no nonce.</summary>
+    /// <remarks>Each operation is valid at <see cref="Now"/>, and also after the other operations.</remarks>
+    /// <exception cref="ArgumentException">The object, or a changed object inside it, does not support undo.</exception>
     public IEnumerable<Literal.Map> For(ReplicatedObject target)
     {
         if (target.Description?.Patch is { } patch) return patch(target, this);
@@ -63,24 +70,27 @@ internal sealed class Patch
         return [];
     }
 
-    /// <summary>The same for an object that is nested in the one that is patched. Its mere making needs no undo.</summary>
+    /// <summary>Returns the patch's operations for a nested object. Returns none if the only change is the nested object's creation.</summary>
     public IEnumerable<Literal.Map> ForNested(ReplicatedObject child, IEnumerable<int> changed) =>
         changed.Any(entry => _log.HashOf(entry) != child.Id) ? For(child) : [];
 
-    /// <summary>Whether a write that <c>from</c> shows is to stay, since it is not undone.</summary>
-    /// <remarks>Without an undone write beside it, an older one would be its rival again, and could win.</remarks>
+    /// <summary>Returns true if the winning write at <c>from</c> is not being undone, so that its value must stay.</summary>
+    /// <remarks>Without this check, undoing a concurrent write could revive an older write, which might then win.</remarks>
     public bool Spares(ConflictCandidate? shown) => shown is not null && _log.TryIndex(shown.Entry, out int entry) && _undone?.Contains(entry) == false;
 
-    /// <summary>Says that something has changed which cannot be taken back.</summary>
-    /// <exception cref="ArgumentException">The patch is to be whole.</exception>
+    /// <summary>Reports a change that cannot be undone. A lenient patch skips the change.</summary>
+    /// <exception cref="ArgumentException">The patch is a revert or restore, which must be complete.</exception>
     public void PassOver(string title)
     {
         if (!IsLenient) throw new ArgumentException($"{title} has no undo: it cannot be restored or reverted");
         _hasPassedOver = true;
     }
 
-    /// <summary>The three versions as an object sees them. No patch leads behind the object's own making.</summary>
-    /// <remarks>An entry that is void by now has nothing to undo. A restore brings it back, since its version showed it.</remarks>
+    /// <summary>Returns the patch's three versions for one object. The target version always includes the object's creation.</summary>
+    /// <remarks>
+    /// An entry that is now ignored, for example after a revoked permission, needs no undo.
+    /// A restore writes its data again if the restored version showed it.
+    /// </remarks>
     public (Sight From, Sight To, Sight Now) Sights(ObjectScope scope, ObjectAuthority? authority)
     {
         _log.TryIndex(scope.Id, out int made);
@@ -93,7 +103,7 @@ internal sealed class Patch
         bool IsLeft(int entry) => entry == made || (!_undone.Contains(entry) && counts?.Invoke(entry) != false);
     }
 
-    /// <summary>An object's entries with a tag under a key that count in only one of <c>from</c> and <c>to</c>, ascending.</summary>
+    /// <summary>Returns the object's entries with the tag key that take effect in only one of <c>from</c> and <c>to</c>, in ascending order.</summary>
     public IEnumerable<int> Changed(ObjectScope scope, ObjectAuthority? authority, string key)
     {
         var (from, to, _) = Sights(scope, authority);
@@ -101,23 +111,25 @@ internal sealed class Patch
         return entries.Where(entry => from.Has(entry) != to.Has(entry));
     }
 
-    /// <summary>An object's entries with a tag under a key that came after <c>from</c>, ascending.</summary>
+    /// <summary>Returns the object's entries with the tag key that are in <c>now</c> but not in <c>from</c>, in ascending order.</summary>
     public IReadOnlyList<int> Later(ObjectScope scope, string key) => _log.EntriesBetween(_from, Now, TagFilter.OfKeys(scope.Tag(key, "").Key));
 
-    /// <summary>Most bytes of values in one operation: so much fits into an entry of a private object, too.</summary>
+    /// <summary>
+    /// The maximum total size of the values in one operation, in bytes. An operation of this size still fits into an entry after encryption.
+    /// </summary>
     public const int OperationBytesMax = 512 << 10;
 }
 
-/// <summary>One of the three versions of a <see cref="Patch"/>.</summary>
-/// <param name="Log">The log.</param>
-/// <param name="At">The version.</param>
-/// <param name="JudgedFrom">The version that it is judged from.</param>
-/// <param name="Counts">Which of its entries count; null where all do.</param>
+/// <summary>One of the three versions of a <see cref="Patch"/>, with the filter that says which entries take effect in it.</summary>
+/// <param name="Log">The object's log.</param>
+/// <param name="At">The version whose data is read.</param>
+/// <param name="JudgedFrom">The version from which permissions are evaluated.</param>
+/// <param name="Counts">Returns true for the entries that take effect. Null means all entries.</param>
 internal sealed record Sight(DagLog Log, DagVersion At, DagVersion JudgedFrom, Func<int, bool>? Counts)
 {
-    /// <summary>Whether an entry is in the version, and counts.</summary>
+    /// <summary>Returns true if the entry is in the version's history and takes effect.</summary>
     public bool Has(int entry) => Log.Includes(At, entry) && Counts?.Invoke(entry) != false;
 
-    /// <summary>The latest entries with a tag, in ascending order of their hashes.</summary>
+    /// <summary>Returns the latest effective entries with the tag, sorted by hash.</summary>
     public IReadOnlyList<int> Latest(Tag tag) => Log.Cover(At, TagFilter.Of(tag), Counts);
 }

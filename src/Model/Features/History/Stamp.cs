@@ -6,26 +6,28 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Time and writer's name in the nonce of an operation. It has no say in how writes merge, and proves nothing.</summary>
+/// <summary>The time and author name that are encoded in an operation's nonce. A stamp is not verified, and does not affect how writes merge.</summary>
 /// <remarks>
-/// Shape: a <see cref="Prefix"/>, 8 units of time (6 bytes in Base64, highest first), 8 of mark, <c>~</c>, the name. Any other nonce is no stamp.
-/// Source: docs/protocol/stamps.md.
+/// The nonce consists of an optional <see cref="Prefix"/>, 8 characters of time (6 big-endian bytes in Base64), 8 characters of mark, <c>~</c> and the name.
+/// A nonce in any other format has no stamp. Source: docs/protocol/stamps.md.
 /// </remarks>
-/// <param name="Time">Milliseconds since 1970; 0 where it is not told.</param>
-/// <param name="Mark">6 random bytes in Base64, which tell equal operations apart; null while they are yet to be drawn.</param>
-/// <param name="Name">As <see cref="Clean"/> answers it; null for none.</param>
+/// <param name="Time">The Unix time in milliseconds, or 0 if the time is not recorded.</param>
+/// <param name="Mark">Six random bytes in Base64, which make equal operations distinct. Null until they are generated.</param>
+/// <param name="Name">The author's name as returned by <see cref="Clean"/>, or null for no name.</param>
 internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 {
-    /// <summary>A text by which the writer finds the entry again, without <c>~</c>; mostly null. The name is cut to leave room for it.</summary>
+    /// <summary>An optional text, without <c>~</c>, by which the writer can find the entry again. The name is shortened so that the prefix fits.</summary>
     public string? Prefix { get; init; }
 
-    /// <summary>Whether a revert or restore has written it.</summary>
+    /// <summary>True if a revert or restore wrote the operation.</summary>
     public bool IsOfUndo => Mark?.StartsWith(UndoMark, StringComparison.Ordinal) == true;
 
-    /// <summary>Stamp of an insert that brings something back. It is the same for all writers, so two who write it on one version make one entry.</summary>
+    /// <summary>
+    /// The stamp of an insert that restores deleted data. It is the same for all writers, so two users who restore from the same version produce one entry.
+    /// </summary>
     public static Stamp Shared => new(0, UndoMark + "once", null);
 
-    /// <summary>The stamp of a nonce, which may be a stranger's; null if it has none.</summary>
+    /// <summary>Parses the stamp in an untrusted nonce. Returns null if the nonce is not a stamp.</summary>
     public static Stamp? Read(string? nonce)
     {
         if (nonce is not { Length: <= GuardedObject.NonceUnitsMax }) return null;
@@ -40,18 +42,18 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         };
     }
 
-    /// <summary>The stamp of an entry's payload: that of the outermost operation with a nonce.</summary>
+    /// <summary>Returns the stamp of the outermost operation in the payload that has a nonce, or null if there is no stamp.</summary>
     public static Stamp? In(Literal.Map payload)
     {
-        // The original's sets have no room for a nonce, but an object of ours in them has.
+        // Operations of TypeScript-compatible sets cannot have a nonce, but those of a native object nested in such a set can.
         while (!payload.Has(GuardedObject.Nonce) && payload["updatePayload"] is Literal.Map inner) payload = inner;
         return Read(payload.Text(GuardedObject.Nonce));
     }
 
-    /// <summary>Whether a text can be a <see cref="Mark"/>.</summary>
+    /// <summary>Returns true if the text is a valid <see cref="Mark"/>.</summary>
     public static bool IsMark(string? text) => text is { Length: PartUnits } && !text.AsSpan().ContainsAnyExcept(Digits);
 
-    /// <summary>Draws a <see cref="Mark"/>.</summary>
+    /// <summary>Generates a random <see cref="Mark"/>.</summary>
     public static string NewMark(IRandomSource random)
     {
         Span<byte> mark = stackalloc byte[PartBytes];
@@ -59,10 +61,12 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         return Convert.ToBase64String(mark);
     }
 
-    /// <summary>Draws the <see cref="Mark"/> of a revert or restore.</summary>
+    /// <summary>Generates a random <see cref="Mark"/> that identifies a revert or restore.</summary>
     public static string NewUndoMark(IRandomSource random) => UndoMark + NewMark(random)[UndoMark.Length..];
 
-    /// <summary>A name as it is written and shown: on one line, without invisible characters, cut between characters. Null if nothing is left.</summary>
+    /// <summary>
+    /// Normalizes an author name to one line without invisible characters, and shortens it at a character boundary. Returns null if the result is empty.
+    /// </summary>
     public static string? Clean(string? name)
     {
         if (name is null) return null;
@@ -71,7 +75,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         return clean.Length > 0 ? clean : null;
     }
 
-    /// <summary>The nonce; it needs a <see cref="Mark"/>. A time that 6 bytes cannot hold is not told.</summary>
+    /// <summary>Encodes the stamp as a nonce. <see cref="Mark"/> must be set. A time that does not fit into 6 bytes is written as 0.</summary>
     public string ToNonce()
     {
         Span<byte> time = stackalloc byte[sizeof(long)];
@@ -81,7 +85,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         return $"{Prefix}{digits}{Mark}{Separator}{(Prefix is null ? Name : Cut(Name ?? "", NameUnitsMax - Prefix.Length))}";
     }
 
-    // Half a character becomes U+FFFD. The two joiners are parts of Persian words and of emoji.
+    // Removes invisible characters, except the two zero-width joiners that Persian words and emoji need. A lone surrogate becomes U+FFFD.
     private static string Visible(string name)
     {
         var visible = new StringBuilder();
@@ -103,12 +107,12 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         return name[..end];
     }
 
-    /// <summary>Longest name, in UTF-16 units.</summary>
+    /// <summary>The maximum length of a name, in UTF-16 code units.</summary>
     public const int NameUnitsMax = GuardedObject.NonceUnitsMax - HeadUnits - 1;
 
     private const string UndoMark = "undo";
-    private const char Separator = '~';   // no earlier nonce has it: they are Base64, or hexadecimal with points
-    private const int PartBytes = 6, PartUnits = 8;   // of the time, and of the mark
+    private const char Separator = '~';   // Nonces of earlier releases never contain '~', because they are Base64, or hexadecimal with dots.
+    private const int PartBytes = 6, PartUnits = 8;   // The time and the mark each have this size.
     private const int HeadUnits = 2 * PartUnits;
     private const long TimeMax = (1L << (8 * PartBytes)) - 1;
 

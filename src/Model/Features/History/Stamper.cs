@@ -1,25 +1,25 @@
 namespace Hhs.Model.Types;
 
-/// <summary>Maker of the nonces of one replica, shared by all its scopes.</summary>
+/// <summary>Generates the nonces for a replica's operations. All scopes of the replica share one instance.</summary>
 /// <remarks>
-/// Writes that stand on one another cannot be equal, so a run of them shares one mark, which compression then takes out.
-/// Writes that tell no time get a mark each: nothing else would show that they are by one writer.
+/// Consecutive writes have different predecessors and can never be equal, so they share one random mark, which compresses well.
+/// Writes without a time each get a new mark, because a shared mark would reveal that they have the same author.
 /// </remarks>
-/// <param name="random">Draws the marks.</param>
+/// <param name="random">The source of the random marks.</param>
 internal sealed class Stamper(IRandomSource random)
 {
     private Stamp _stamp;
     private string? _markOfRun;
 
-    /// <summary>Randomness for whatever else a write needs.</summary>
+    /// <summary>The random source, for other random values that a write needs.</summary>
     public IRandomSource Random => random;
 
-    /// <summary>Says how the next operation is stamped.</summary>
-    /// <param name="stamp">Its time and name, and its mark if the writer has chosen one.</param>
-    /// <param name="followsOwn">Whether it will stand on the last entry that was written here.</param>
+    /// <summary>Sets the stamp for the next operation.</summary>
+    /// <param name="stamp">The time and name, and optionally a mark that the writer has chosen.</param>
+    /// <param name="followsOwn">True if the operation will be based on the last locally written entry.</param>
     public void Prepare(Stamp stamp, bool followsOwn) => (_stamp, _markOfRun) = (stamp, followsOwn ? _markOfRun : null);
 
-    /// <summary>The nonce of one operation.</summary>
+    /// <summary>Returns the nonce for one operation.</summary>
     public string Next()
     {
         if (_stamp.Mark is not null) return _stamp.ToNonce();

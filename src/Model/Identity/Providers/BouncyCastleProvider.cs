@@ -3,13 +3,13 @@ using Exchange = Org.BouncyCastle.Math.EC.Rfc7748.X25519;
 
 namespace Hhs.Model.Identity.Providers;
 
-/// <summary>BouncyCastle: managed code, slower, there on every platform.</summary>
+/// <summary>Ed25519 and X25519 from BouncyCastle. It is slower than libsodium, but as managed code it runs on every platform.</summary>
 internal sealed class BouncyCastleProvider : ICurveProvider
 {
     public string Name => "BouncyCastle";
 
-    // Its yes implies ZIP-215's: it hashes the bytes R and A as they came, and finds [v]([S]B - [k]A - R) to be zero but for a part
-    // of small order, for some v that is no multiple of L. The factor 8 removes that part. What it refuses makes only more noes.
+    // If BouncyCastle accepts, ZIP-215 accepts too. It hashes R and A as received, and checks that [v]([S]B - [k]A - R) is zero up to a point
+    // of small order, for some v that is not a multiple of L. ZIP-215's factor 8 removes that point. Further checks only refuse more signatures.
     public bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
         Curve.Verify(signature, publicKey, message);
 

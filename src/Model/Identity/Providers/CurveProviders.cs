@@ -1,16 +1,16 @@
 namespace Hhs.Model.Identity.Providers;
 
-/// <summary>Choice of the library for Ed25519 and X25519: libsodium, or BouncyCastle where libsodium does not load.</summary>
+/// <summary>Chooses the library for Ed25519 and X25519: libsodium, or BouncyCastle if libsodium cannot be loaded.</summary>
 /// <remarks>
-/// The package has libsodium for Linux, macOS, Windows (with Microsoft's Visual C++ runtime) and Android. The system's is never loaded, so every machine
-/// runs the version that was tested. NSec wraps the same library, and took five times as long to sign and to agree on keys (decision 002).
+/// The NuGet package has libsodium for Linux, macOS, Windows (with Microsoft's Visual C++ runtime) and Android. The system's libsodium is never loaded,
+/// so every machine runs the tested version. NSec wraps the same library, but took five times as long to sign and to agree on keys (decision 002).
 /// </remarks>
 internal static class CurveProviders
 {
-    /// <summary>The one that this process uses.</summary>
-    /// <remarks>Set by tests alone, which judge the same entries in one replica after the other, and remember verdicts.</remarks>
+    /// <summary>The provider that this process uses.</summary>
+    /// <remarks>Only tests set it. They validate the same entries in many replicas, and use a provider that caches the results.</remarks>
     public static ICurveProvider Best { get; set; } = Choose(SodiumProvider.Library);
 
-    /// <summary>The choice, given the name of libsodium's file.</summary>
+    /// <summary>Returns libsodium if the native library with this name loads, and BouncyCastle otherwise.</summary>
     public static ICurveProvider Choose(string library) => SodiumProvider.TryLoad(library) ?? (ICurveProvider)new BouncyCastleProvider();
 }

@@ -1,21 +1,21 @@
 namespace Hhs.Model.Identity.Providers;
 
-/// <summary>A library that has Ed25519 and X25519. All of them sign and agree alike; they differ in which odd signatures they refuse.</summary>
-/// <remarks>Keys, seeds and scalars have 32 bytes and signatures 64: the callers see to that.</remarks>
+/// <summary>A library that implements Ed25519 and X25519. Providers differ only in which unusual signatures they refuse.</summary>
+/// <remarks>Callers must ensure that keys, seeds and scalars have 32 bytes, and that signatures have 64 bytes.</remarks>
 internal interface ICurveProvider
 {
     string Name { get; }
 
-    /// <summary>Whether the library accepts the signature. For S below L a yes must imply ZIP-215's yes; a no means nothing.</summary>
+    /// <summary>Returns true if the library accepts the signature. For S below L, true must imply that ZIP-215 accepts it. False is not conclusive.</summary>
     bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature);
 
-    /// <summary>The deterministic signature of RFC 8032.</summary>
-    /// <remarks>The public key must be the seed's own: two signatures made with different ones give the secret away.</remarks>
+    /// <summary>Writes the deterministic signature defined by RFC 8032.</summary>
+    /// <remarks>The public key must belong to the seed. Signing one message with two different public keys reveals the secret.</remarks>
     void Sign(ReadOnlySpan<byte> seed, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, Span<byte> signature);
 
-    /// <summary>The public key of an Ed25519 seed.</summary>
+    /// <summary>Writes the public key that belongs to an Ed25519 seed.</summary>
     void DerivePublicKey(ReadOnlySpan<byte> seed, Span<byte> publicKey);
 
-    /// <summary>X25519 of RFC 7748; false, perhaps, when the result is all zero.</summary>
+    /// <summary>Computes the X25519 function of RFC 7748. A library may return false for an all-zero result, but callers must not rely on that.</summary>
     bool Multiply(ReadOnlySpan<byte> scalar, ReadOnlySpan<byte> point, Span<byte> product);
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Hhs.Model.Identity.Providers;
 
-/// <summary>The libsodium that the package of that name brings for most platforms.</summary>
+/// <summary>Ed25519 and X25519 from the native library in the libsodium NuGet package, which supports most platforms.</summary>
 internal sealed unsafe class SodiumProvider : ICurveProvider
 {
     private readonly delegate* unmanaged<byte*, byte*, ulong, byte*, int> _verify;
@@ -19,12 +19,12 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
         _scalarMult = (delegate* unmanaged<byte*, byte*, byte*, int>)scalarMult;
     }
 
-    /// <summary>The name of the package's file, on every platform.</summary>
+    /// <summary>The native library's name on every platform.</summary>
     public const string Library = "libsodium";
 
     public string Name => "libsodium";
 
-    /// <summary>Loads the library out of the package; null when it is not there or lacks a function.</summary>
+    /// <summary>Loads the package's native library. Returns null if the library is missing, lacks a function, or fails to initialize.</summary>
     public static SodiumProvider? TryLoad(string name)
     {
         if (!TryOpen(name, out nint library)
@@ -36,8 +36,8 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
         return ((delegate* unmanaged<int>)init)() < 0 ? null : new(verify, sign, seedKeyPair, scalarMult);
     }
 
-    // Its yes implies ZIP-215's: it hashes the bytes R and A as they came and compares R with the encoding of [S]B - [k]A, so the
-    // equation holds even without the factor 8. What else it refuses (small order, A not canonical) makes only more noes.
+    // If libsodium accepts, ZIP-215 accepts too. It hashes R and A as received, and compares R with the encoding of [S]B - [k]A, so the
+    // equation holds even without the factor 8. Its further checks (small order, non-canonical A) only refuse more signatures.
     public bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         fixed (byte* s = signature, m = message, k = publicKey) return _verify(s, m, (ulong)message.Length, k) == 0;
@@ -45,7 +45,7 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
 
     public void Sign(ReadOnlySpan<byte> seed, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, Span<byte> signature)
     {
-        // What libsodium calls the secret key: the seed, and the public key after it.
+        // In libsodium, a secret key is the seed followed by the public key.
         Span<byte> pair = stackalloc byte[64];
         seed.CopyTo(pair);
         publicKey.CopyTo(pair[32..]);
@@ -71,8 +71,8 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
         fixed (byte* s = scalar, p = point, q = product) return _scalarMult(q, s, p) == 0;
     }
 
-    // Looks where the build puts the files of packages, and never among the system's own libraries, whose versions differ. An Android
-    // app has no such folder: there the default finds what the app brings.
+    // Searches only where the build puts package files, because the version of a system library is unknown.
+    // An Android app has no such folder, but there the default search finds the library that the app includes.
     internal static bool TryOpen(string name, out nint library) =>
         NativeLibrary.TryLoad(name, typeof(SodiumProvider).Assembly, OperatingSystem.IsAndroid() ? null : DllImportSearchPath.AssemblyDirectory, out library);
 }

@@ -7,10 +7,10 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>A whole number of any size as a JSON number with all its digits. Readers that hold numbers as doubles, as browsers do, round beyond 2^53.</summary>
+/// <summary>Converts a <see cref="BigInteger"/> to and from a JSON number with all its digits.</summary>
 /// <remarks>
-/// Our own types use it. Add it to your options to serialize a <see cref="BigInteger"/> alone.
-/// Without it, System.Text.Json makes an object of the number's properties.
+/// This library's types already use the converter. Add it to your options to serialize a <see cref="BigInteger"/> directly, which
+/// System.Text.Json would otherwise write as an object of its properties. Readers that use doubles, such as browsers, round values beyond 2^53.
 /// </remarks>
 public sealed class ExactNumberConverter : JsonConverter<BigInteger>
 {
@@ -33,11 +33,11 @@ public sealed class ExactNumberConverter : JsonConverter<BigInteger>
             ? number : throw new JsonException("a whole number was expected, without point or exponent");
     }
 
-    // A sum of 2^63 numbers of 64 bits has fewer.
+    // This is enough for the sum of 2^63 numbers of 64 bits each.
     private const int DigitsMax = 64;
 }
 
-/// <summary>Whole numbers of any size by name, as an object.</summary>
+/// <summary>Converts a dictionary of <see cref="BigInteger"/> values to and from a JSON object of numbers with all their digits.</summary>
 [EditorBrowsable(Never)] public sealed class ExactNumbersConverter : JsonConverter<IReadOnlyDictionary<string, BigInteger>>
 {
     /// <inheritdoc/>

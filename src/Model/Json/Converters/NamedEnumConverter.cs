@@ -2,6 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>One of several cases by its name; a number says nothing to a reader.</summary>
-/// <typeparam name="T">The cases.</typeparam>
+/// <summary>Converts an enum to and from its member name. Numbers are refused, because they mean nothing to a reader.</summary>
+/// <typeparam name="T">The enum type.</typeparam>
 [EditorBrowsable(Never)] public sealed class NamedEnumConverter<T>() : JsonStringEnumConverter<T>(null, allowIntegerValues: false) where T : struct, Enum;

@@ -5,15 +5,15 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>An id or address in other people's JSON: its text, as a value and as the key of a dictionary.</summary>
-/// <remarks>Errors: <see cref="JsonException"/> says what was expected.</remarks>
-/// <typeparam name="T">A type whose <see cref="object.ToString"/> is read back by <see cref="TryRead"/>.</typeparam>
+/// <summary>Base class of JSON converters for ids and addresses. They are written as strings, both as values and as dictionary keys.</summary>
+/// <remarks>Invalid input causes a <see cref="JsonException"/> that describes the expected format.</remarks>
+/// <typeparam name="T">A type whose <see cref="object.ToString"/> result can be parsed by <see cref="TryRead"/>.</typeparam>
 [EditorBrowsable(Never)] public abstract class TextConverter<T> : JsonConverter<T> where T : notnull
 {
-    /// <summary>Reads the text; false and the reason when it is something else.</summary>
+    /// <summary>Parses the text. Returns false and the reason if the text is invalid.</summary>
     protected abstract bool TryRead(string text, [MaybeNullWhen(false)] out T value, out string why);
 
-    /// <summary>The text that is read back.</summary>
+    /// <summary>Returns the text to write, which <see cref="TryRead"/> must be able to parse.</summary>
     protected virtual string TextOf(T value) => value.ToString()!;
 
     /// <inheritdoc/>
@@ -36,7 +36,7 @@ namespace Hhs.Model.Json.Converters;
         return TryRead(reader.GetString()!, out var value, out string why) ? value : throw new JsonException(why);
     }
 
-    // Base64 and addresses need no escapes: whoever searches for an id is to find it.
+    // Write Base64 and addresses without escapes, so that a text search finds an id.
     private JsonEncodedText Encode(T value) => JsonEncodedText.Encode(TextOf(value), JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
 
     private const int TextBytesMax = 64 << 10;

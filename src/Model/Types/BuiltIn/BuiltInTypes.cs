@@ -15,10 +15,10 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Types;
 
-// A new type is entered in the two lists here. They stand above the types, which know neither each other nor the lists.
+// Add each new built-in type to both lists in this file. The lists have their own file, so that the types depend neither on each other nor on the lists.
 public sealed partial class TypeRegistry
 {
-    /// <summary>The types of this library.</summary>
+    /// <summary>A registry of all data types that this library provides.</summary>
     public static TypeRegistry BuiltIn { get; } = new(
         new SetType(), CapabilityType.Original, CapabilityType.Ours,
         new CounterType(), new GrowSetType(), new LogType(), new NativeSetType(), new RecordType(), new RegisterType(), new SealedType(), new SequenceType(),

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Opaque;
 
-/// <summary>One object whose type is not known here. Hashes and predecessors of its entries are checked; nothing is read in them.</summary>
+/// <summary>An object of an unknown type. The hashes and predecessors of its entries are checked, but its payloads are not interpreted.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 [EditorBrowsable(Never)] public sealed class OpaqueObject : ReplicatedObject
 {
@@ -26,14 +26,14 @@ namespace Hhs.Model.Types.Opaque;
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => [Mark];
 
-    /// <summary>On the create entry: the entries were never judged by the rules of a type.</summary>
+    /// <summary>The tag on the create entry which records that no type's rules have validated the object's entries.</summary>
     internal static readonly Tag Mark = new("opaque", "t");
 }
 
-/// <summary>Difference of an object of an unknown type between two versions.</summary>
-/// <param name="Added">Number of entries that only the end has.</param>
-/// <param name="Removed">Number of entries that only the start has.</param>
-/// <param name="RevisionBound">A version below which nothing can have changed.</param>
+/// <summary>The difference between two versions of an object whose payloads cannot be interpreted, as counts of entries.</summary>
+/// <param name="Added">The number of entries that only the end version has.</param>
+/// <param name="Removed">The number of entries that only the start version has.</param>
+/// <param name="RevisionBound">A version whose entries have the same effect at both versions.</param>
 [EditorBrowsable(Never)] public sealed record OpaqueDelta(int Added, int Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

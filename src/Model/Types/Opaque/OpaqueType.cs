@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Opaque;
 
-/// <summary>A type that is not known here: its objects are kept and relayed, and not interpreted.</summary>
+/// <summary>The placeholder for an unknown type, whose objects are stored and relayed without being interpreted.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 internal sealed class OpaqueType(string typeId) : IReplicatedType
 {

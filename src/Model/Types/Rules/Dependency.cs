@@ -1,24 +1,24 @@
 namespace Hhs.Model.Types;
 
-/// <summary>Dependency of an entry or a view: what has to arrive first.</summary>
-/// <param name="Object">Id of the other root object that has to grow; null for the object's own log.</param>
-/// <param name="Entry">The entry that is missing there; null when it is not known which (an unknown author's key, say).</param>
+/// <summary>Data that must arrive before an entry can be validated or a view can be read.</summary>
+/// <param name="Object">The id of the other root object that lacks data, or null for the object's own log.</param>
+/// <param name="Entry">The missing entry, or null if it is unknown which entry is needed, as when an author's key is missing.</param>
 public readonly record struct Dependency(ContentHash? Object, ContentHash? Entry)
 {
-    /// <summary>An entry of the object's own log.</summary>
+    /// <summary>Returns a dependency on an entry of the object's own log.</summary>
     public static Dependency OnEntry(ContentHash entry) => new(null, entry);
 
-    /// <summary>Another object, of which an entry is missing or all of it.</summary>
+    /// <summary>Returns a dependency on another object, or on one of that object's entries.</summary>
     public static Dependency OnObject(ContentHash id, ContentHash? entry = null) => new(id, entry);
 }
 
-/// <summary>A view needs something of another object that is not here (the object itself, or an entry of it).</summary>
+/// <summary>Thrown when a view depends on another object, and that object or one of its entries is not available locally.</summary>
 /// <remarks>
-/// Admission makes sure that what an admitted entry refers to is here, so this means that the copy of the other object was
-/// lost or has not been loaded yet: load it and ask again.
+/// An entry is admitted only after its dependencies have arrived. So this exception means that the other object's copy was lost
+/// or is not loaded yet. Load that object and try again.
 /// </remarks>
 public sealed class MissingDependencyException(Dependency missing) : InvalidOperationException($"object {missing.Object} is not here, or lacks an entry")
 {
-    /// <summary>What is missing.</summary>
+    /// <summary>The missing object or entry.</summary>
     public Dependency Missing { get; } = missing;
 }

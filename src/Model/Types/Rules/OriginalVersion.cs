@@ -2,20 +2,20 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Versions of the TypeScript original that objects can be shared with, named by their commits.</summary>
-/// <remarks>Those that judge alike have one name, that of the first. Source: docs/protocol/rule-sets.md.</remarks>
+/// <summary>The releases of the TypeScript version with which objects can be shared. Each release is named after its commit.</summary>
+/// <remarks>Releases with the same rules share the name of the earliest of them. Source: docs/protocol/rule-sets.md.</remarks>
 public static class OriginalVersion
 {
-    /// <summary>The newest one that is known here, whichever that is.</summary>
+    /// <summary>An alias for the newest release that this library supports.</summary>
     public const string Newest = "newest";
 
-    /// <summary>The one before autumn 2026.</summary>
+    /// <summary>The release from before autumn 2026.</summary>
     public const string D3c0937 = "d3c0937";
 
-    /// <summary>The names of all that are known here, the oldest first.</summary>
+    /// <summary>The names of all supported releases, oldest first.</summary>
     public static IReadOnlyList<string> Known { get; } = [.. RuleSet.OfOriginals.Select(rules => rules.Name)];
 
-    /// <summary>The rule set of a version.</summary>
+    /// <summary>Finds the rule set of a release. Returns false and a message if the release is not supported.</summary>
     internal static bool TryFind(string version, [NotNullWhen(true)] out RuleSet? rules, out string why)
     {
         rules = version == Newest ? RuleSet.Newest : RuleSet.Find(version);
@@ -24,7 +24,7 @@ public static class OriginalVersion
         return rules is not null;
     }
 
-    /// <summary>The same for a caller who has to know.</summary>
-    /// <exception cref="ArgumentException">No such version is known here.</exception>
+    /// <summary>Returns the rule set of a release.</summary>
+    /// <exception cref="ArgumentException">The release is not supported.</exception>
     internal static RuleSet Find(string version) => TryFind(version, out var rules, out string why) ? rules : throw new ArgumentException(why, nameof(version));
 }

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Hhs.Model.Types;
 
-/// <summary>A check of a literal that can say which limit the literal is beyond.</summary>
-/// <remarks>Formats take checks as functions; one that is a method of a bound is found again by the function's target.</remarks>
+/// <summary>A check of a literal that can also name the limit which the literal exceeds, for error messages.</summary>
+/// <remarks>A <see cref="PayloadFormat"/> takes its checks as delegates. If a delegate is a method of this class, its target supplies the limit.</remarks>
 internal abstract class PayloadBound
 {
-    /// <summary>Whether the literal passes.</summary>
+    /// <summary>Returns true if the literal is valid.</summary>
     public abstract bool Accepts(Literal literal);
 
-    /// <summary>The limit that the literal is beyond, such as "at most 64 items"; null if it is beyond none.</summary>
+    /// <summary>Returns the limit that the literal exceeds, such as "at most 64 items", or null if it exceeds no limit.</summary>
     public abstract string? LimitOf(Literal literal);
 
-    /// <summary>Why a literal is refused that has not passed: the limit first, if it is for one.</summary>
+    /// <summary>Returns the error message for an invalid literal: <paramref name="otherwise"/>, preceded by the exceeded limit if there is one.</summary>
     public string Refusal(Literal literal, string otherwise) => LimitOf(literal) is { } limit ? $"{limit}: {otherwise}" : otherwise;
 
     protected static string? LimitOf(Func<Literal, bool> check, Literal literal) => (check.Target as PayloadBound)?.LimitOf(literal);

@@ -1,13 +1,13 @@
 namespace Hhs.Model.Types;
 
-/// <summary>The shape of a payload: which fields it has, which it must have, and what each must look like.</summary>
+/// <summary>The schema of a payload: its required and optional fields, with a check for each field.</summary>
 /// <remarks>
-/// Strict: a field that the format does not name makes the payload invalid. Lengths are UTF-16 code units.
+/// A field that the schema does not list makes the payload invalid. String lengths are in UTF-16 code units.
 /// Source: docs/protocol/views.md#operations.
 /// </remarks>
 internal sealed class PayloadFormat(params (string Name, bool Required, Func<Literal, bool> Check)[] fields) : PayloadBound
 {
-    /// <summary>Whether the literal is a map of this shape.</summary>
+    /// <summary>Returns true if the literal is a map that matches the schema.</summary>
     public override bool Accepts(Literal literal)
     {
         if (literal is not Literal.Map map) return false;
@@ -33,35 +33,35 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
         return null;
     }
 
-    /// <summary>Any literal.</summary>
+    /// <summary>Accepts any literal.</summary>
     public static bool Anything(Literal literal) => literal is not null;
 
-    /// <summary>The one spelling of a hash.</summary>
+    /// <summary>Accepts a hash in canonical Base64.</summary>
     public static bool Hash(Literal literal) => literal is Literal.String s && ContentHash.TryParse(s.Value, out _);
 
-    /// <summary>True or false.</summary>
+    /// <summary>Accepts a boolean.</summary>
     public static bool IsBoolean(Literal literal) => literal is Literal.Boolean;
 
-    /// <summary>A string of at most so many UTF-16 units.</summary>
+    /// <summary>Returns a check for a string of at most <paramref name="unitsMax"/> UTF-16 code units.</summary>
     public static Func<Literal, bool> Text(int unitsMax) => Text(0, unitsMax);
 
-    /// <summary>A string of so many UTF-16 units.</summary>
+    /// <summary>Returns a check for a string whose length is within the inclusive range.</summary>
     public static Func<Literal, bool> Text(int unitsMin, int unitsMax) => new TextBound(unitsMin, unitsMax).Accepts;
 
-    /// <summary>Exactly this string.</summary>
+    /// <summary>Returns a check that accepts only the given string.</summary>
     public static Func<Literal, bool> Constant(string text) => literal => literal is Literal.String s && s.Value == text;
 
-    /// <summary>An array of at most so many items that each pass the check.</summary>
+    /// <summary>Returns a check for an array of at most <paramref name="countMax"/> items, each of which passes <paramref name="item"/>.</summary>
     public static Func<Literal, bool> ArrayOf(Func<Literal, bool> item, int countMax) => new ArrayBound(item, countMax).Accepts;
 
-    /// <summary>A map of at most so many entries whose values each pass the check, and whose keys are at most 256 units long.</summary>
+    /// <summary>Returns a check for a map of at most <paramref name="countMax"/> valid values, whose keys have at most 256 code units.</summary>
     public static Func<Literal, bool> MapOf(Func<Literal, bool> value, int countMax) => new MapBound(value, countMax, 0, 256).Accepts;
 
-    /// <summary>The same with keys of so many units.</summary>
+    /// <summary>Returns a check for a map of at most <paramref name="countMax"/> valid values, whose key lengths are within the inclusive range.</summary>
     public static Func<Literal, bool> MapOf(Func<Literal, bool> value, int countMax, int keyUnitsMin, int keyUnitsMax) =>
         new MapBound(value, countMax, keyUnitsMin, keyUnitsMax).Accepts;
 
-    /// <summary>The strings in an array that passed its format; none when it is absent.</summary>
+    /// <summary>Returns the strings of an already validated array, or an empty array if the field is missing.</summary>
     public static string[] Texts(Literal? array) => array is Literal.Array a ? [.. a.Items.ToArray().Select(item => ((Literal.String)item).Value)] : [];
 
     private sealed class TextBound(int unitsMin, int unitsMax) : PayloadBound

@@ -2,25 +2,25 @@ using System.Globalization;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Values in the payloads of our own types.</summary>
+/// <summary>Limits and checks for the values in the payloads of native types.</summary>
 [EditorBrowsable(Never)] public static class PayloadValue
 {
-    /// <summary>Longest canonical text of one value, in bytes; an operation with a longer one is refused.</summary>
+    /// <summary>The maximum length of one value's canonical JSON, in bytes. An operation with a longer value is refused.</summary>
     public const int BytesMax = 65_536;
 
-    /// <summary><see cref="BytesMax"/> as messages spell it.</summary>
+    /// <see cref="BytesMax"/> formatted for messages.
     internal static string BytesMaxText => BytesMax.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary>Whether a value is small enough, by its canonical text.</summary>
+    /// <summary>Returns true if the value's canonical JSON is at most <see cref="BytesMax"/> bytes long.</summary>
     internal static bool IsSmall(Literal value) => value switch
     {
         Literal.Boolean or Literal.Number => true,
-        // A UTF-16 unit takes at most three bytes of UTF-8, an escaped one two.
+        // Short strings need no measuring, because a UTF-16 code unit takes at most three bytes in canonical JSON.
         Literal.String text when text.Value.Length <= BytesMax / 4 => true,
         _ => CanonicalJson.Write(value).Length <= BytesMax,
     };
 
-    /// <summary><see cref="IsSmall"/>, as a check that names the limit.</summary>
+    /// <see cref="IsSmall"/> as a field check whose error message names the limit.
     internal static readonly Func<Literal, bool> Small = new SmallBound().Accepts;
 
     private sealed class SmallBound : PayloadBound
@@ -30,7 +30,7 @@ namespace Hhs.Model.Types;
         public override string? LimitOf(Literal literal) => IsSmall(literal) ? null : AtMost(BytesMax, "bytes in a value");
     }
 
-    /// <summary>Reads a whole number within bounds.</summary>
+    /// <summary>Reads an integer. Returns false if the literal is not an integer within the inclusive range.</summary>
     internal static bool TryReadWhole(Literal literal, int min, int max, out int value)
     {
         value = 0;

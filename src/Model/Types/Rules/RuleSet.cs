@@ -1,49 +1,53 @@
 namespace Hhs.Model.Types;
 
-/// <summary>Rule set of an object: how its entries are spelled and signed, which are admitted, and which count.</summary>
+/// <summary>The protocol rules of an object: how its entries are hashed and signed, which entries are valid, and which take effect.</summary>
 /// <remarks>
-/// An object keeps the one that its log follows, whatever else changes, or its replicas would disagree. Types of ours have one. Each version of the
-/// original that judges otherwise than the one before has its own here; see <see cref="Replica"/> for how an object's is found.
+/// An object never changes its decided rule set, because its replicas would disagree. All native types share one rule set. Each TypeScript release
+/// that changed the rules has its own. <see cref="RuleSetResolver"/> finds out which rule set an object follows.
 /// Source: docs/protocol/rule-sets.md.
 /// </remarks>
 internal sealed record RuleSet(string Name)
 {
-    /// <summary>Spelling of canonical text, for payload hashes, signatures, and ids of elements.</summary>
+    /// <summary>The form of canonical JSON that is used for payload hashes, signatures and element ids.</summary>
     public Spelling Spelling { get; init; }
 
-    /// <summary>Deepest nesting of a payload.</summary>
+    /// <summary>The maximum nesting depth of a payload.</summary>
     public int DepthMax { get; init; } = Limits.JsonDepthMax;
 
-    /// <summary>Whether a payload is refused that has half a surrogate pair in a key.</summary>
+    /// <summary>True if a payload is refused when one of its keys has a lone surrogate.</summary>
     public bool RefusesLoneSurrogates { get; init; }
 
-    /// <summary>Whether a signature names the entry's predecessors, and the nested object that it is for.</summary>
+    /// <summary>True if a signature also covers the entry's predecessors and the path to the nested object.</summary>
     public bool BindsSignatures { get; init; }
 
-    /// <summary>Whether signatures are refused that ZIP-215 lets pass: by keys of small order, and with points in another spelling.</summary>
+    /// <summary>True if keys of small order and non-canonical point encodings are refused, although ZIP-215 accepts them.</summary>
     public bool RefusesWeakSignatures { get; init; }
 
-    /// <summary>Whether an entry is concurrent with a version as soon as it lacks one of the tips; otherwise only if it lacks all.</summary>
+    /// <summary>True if an entry is concurrent with a version when its history lacks any of the version's heads. False if it must lack all of them.</summary>
     public bool IsBesideVersionIfBesideATip { get; init; }
 
-    /// <summary>Whether sets judge barrier deletes by the version that is asked about; otherwise by each add.</summary>
-    /// <remarks>Sets that have them then take no other deletes.</remarks>
+    /// <summary>
+    /// True if a set applies barrier (remove-wins) deletes that are concurrent with the version being read. False if it compares them with each add.
+    /// </summary>
+    /// <remarks>If true, a set that supports barrier deletes accepts no other deletes.</remarks>
     public bool JudgesBarrierDeletesByVersion { get; init; }
 
-    /// <summary>Whether a capability is one slot that goes on and off; otherwise each creation is its own.</summary>
-    /// <remarks>Grants from before a deletion then count again once the capability is made again.</remarks>
+    /// <summary>True if a permission that is deleted and created again is the same permission. False if each creation is a new permission.</summary>
+    /// <remarks>If true, grants from before the deletion apply again once the permission is recreated.</remarks>
     public bool HasCapabilitySlots { get; init; }
 
-    /// <summary>Whether ref-advances are judged like other operations, and looked through where they are void.</summary>
+    /// <summary>
+    /// True if a ref-advance, which applies a newer version of the permissions object, can be ignored for lack of permission like any other operation.
+    /// </summary>
     public bool JudgesRefAdvances { get; init; }
 
-    /// <summary>Of our own types.</summary>
+    /// <summary>The rule set of the native types.</summary>
     public static readonly RuleSet Ours = new("hhs-actors");
 
-    /// <summary>Of the original at commit d3c0937, and of its objects in stores of earlier releases.</summary>
+    /// <summary>The rule set of the TypeScript version at commit d3c0937. It also applies to all <c>hhs/*</c> objects that earlier releases stored.</summary>
     public static readonly RuleSet D3c0937 = new("d3c0937") { Spelling = Spelling.D3c0937 };
 
-    /// <summary>Of the original since autumn 2026, as at commit 662b96b.</summary>
+    /// <summary>The rule set of the TypeScript version since autumn 2026, as of commit 662b96b.</summary>
     public static readonly RuleSet Of662b96b = new("662b96b")
     {
         Spelling = Spelling.Rfc8785, DepthMax = Limits.OriginalDepthMax, RefusesLoneSurrogates = true,
@@ -51,15 +55,15 @@ internal sealed record RuleSet(string Name)
         JudgesBarrierDeletesByVersion = true, HasCapabilitySlots = true, JudgesRefAdvances = true,
     };
 
-    /// <summary>Of the newest original that is known here.</summary>
+    /// <summary>The rule set of the newest supported TypeScript release.</summary>
     public static RuleSet Newest => Of662b96b;
 
-    /// <summary>Those of the original, the oldest first.</summary>
+    /// <summary>The rule sets of all supported TypeScript releases, oldest first.</summary>
     public static readonly IReadOnlyList<RuleSet> OfOriginals = [D3c0937, Of662b96b];
 
-    /// <summary>The one of the original with a name; null if it is not known here.</summary>
+    /// <summary>Returns the TypeScript rule set with the given name, or null if it is not supported.</summary>
     public static RuleSet? Find(string name) => OfOriginals.FirstOrDefault(rules => rules.Name == name);
 
-    /// <summary>Whether a type is one of the original's.</summary>
+    /// <summary>Returns true for the <c>hhs/*</c> types, which the TypeScript version defines.</summary>
     public static bool IsOfOriginal(string typeId) => typeId.StartsWith("hhs/", StringComparison.Ordinal);
 }

@@ -1,20 +1,20 @@
 namespace Hhs.Model.Types;
 
-/// <summary>Verdict of a type about an operation at a version.</summary>
+/// <summary>The result of validating an operation at a version.</summary>
 public abstract record Verdict
 {
-    private Verdict() { }   // closed: the three below are all there are
+    private Verdict() { }   // The constructor is private, so that the nested records are the only cases.
 
-    /// <summary>The operation may be appended there.</summary>
+    /// <summary>The operation is valid at that version.</summary>
     public static readonly Verdict Valid = new ValidVerdict();
 
-    /// <summary>The operation can never be appended there.</summary>
+    /// <summary>The operation is permanently invalid at that version.</summary>
     public sealed record Refused(Reject Why) : Verdict;
 
-    /// <summary>The operation cannot be judged before this object's log or another object has grown; no fault of its sender.</summary>
+    /// <summary>The operation cannot be validated until more entries of this object or another object arrive. The sender is not at fault.</summary>
     public sealed record Waiting(Dependency On) : Verdict;
 
-    /// <summary>A refusal as a verdict.</summary>
+    /// <summary>Converts a refusal to a <see cref="Refused"/> verdict.</summary>
     public static implicit operator Verdict(Reject why) => new Refused(why);
 
     private sealed record ValidVerdict : Verdict;
