@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Record;
 
 /// <summary>One replicated record: named fields, each a register of its own, which may hold nested objects.</summary>
 /// <remarks>Memory and listing grow with every field that was ever written. Source: docs/protocol/types.md.</remarks>
-public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
+public sealed class ReplicatedRecord : GuardedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];
     private readonly Literal.Map? _initial;
@@ -40,32 +40,10 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
         var children = new SortedDictionary<ContentHash, ObjectDelta>();
         foreach (string id in Touched(ChildKey, bound, start, end))
         {
-            if (TryGetChild(ContentHash.Parse(id), out var child) && child.Delta(start, end) is { IsEmpty: false } delta) children.Add(child.Id, delta);
+            if (!TryGetChild(ContentHash.Parse(id), out var child)) continue;
+            if (child.Delta(start, end) is { IsEmpty: false } delta) children.Add(child.Id, delta);
         }
         return new([.. Changed(Touched(FieldKey, bound, start, end), start, end)], children, bound);
-    }
-
-    /// <summary>The fields of a delta, without a look into nested objects. They are in the order of their arrival, as <see cref="FieldsEver"/> are.</summary>
-    internal IReadOnlyList<string> FieldsBetween(DagVersion start, DagVersion end) =>
-        [.. Changed(Written(FieldKey, RevisionBoundOf(start, end), start, end).Distinct(), start, end)];
-
-    private IEnumerable<string> Changed(IEnumerable<string> fields, DagVersion start, DagVersion end)
-    {
-        RecordView before = View(start), after = View(end);
-        return fields.Where(f => !IsAmount(f) && (!before.Entries(f).SequenceEqual(after.Entries(f)) || HasOtherSum(f)));
-
-        // An addition below the last ones can have become void.
-        bool HasOtherSum(string field) => HasAmounts(field) && !before.Summed(field).SequenceEqual(after.Summed(field));
-    }
-
-    private SortedSet<string> Touched(string key, DagVersion bound, DagVersion start, DagVersion end) =>
-        new(Written(key, bound, start, end), StringComparer.Ordinal);
-
-    private IEnumerable<string> Written(string key, DagVersion bound, DagVersion start, DagVersion end)
-    {
-        var filter = TagFilter.OfKeys(Scope.Tag(key, "").Key);
-        var entries = Scope.Log.EntriesBetween(bound, start, filter).Union(Scope.Log.EntriesBetween(bound, end, filter));
-        return entries.Order().SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value);
     }
 
     /// <inheritdoc/>
@@ -73,7 +51,8 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from)
     {
         var view = View(at, from);
-        var own = FieldsEver.Select(view.ConflictIn).OfType<Conflict>().OrderBy(conflict => conflict.Subject, StringComparer.Ordinal);
+        var own = FieldsEver.Select(view.ConflictIn).OfType<Conflict>()
+            .OrderBy(conflict => conflict.Subject, StringComparer.Ordinal);
         if (!Scope.TagsWithKey(MadeKey).Any()) return [.. own];
         var nested = FieldsEver
             .Select(field => (Name: field, Child: view.Child(field)))
@@ -85,15 +64,18 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
     /// <inheritdoc/>
     public Literal.Map Resolve(Conflict conflict, int choice)
     {
-        if (choice < 0 || choice >= conflict.Candidates.Count) throw new ArgumentException("no such candidate", nameof(choice));
+        if (choice < 0 || choice >= conflict.Candidates.Count)
+            throw new ArgumentException("no such candidate", nameof(choice));
         if (conflict.Path.Count > 0)
         {
-            if (!TryGetChild(conflict.Path[0], out var inner)) throw new ArgumentException("no such nested object", nameof(conflict));
+            if (!TryGetChild(conflict.Path[0], out var inner))
+                throw new ArgumentException("no such nested object", nameof(conflict));
             return RecordPayloads.Update(inner.Id, conflict.ResolveWithin(inner, choice));
         }
         var chosen = conflict.Candidates[choice];
         if (chosen.Child is { } child) return RecordPayloads.Keep(conflict.Subject, child);
-        return chosen.Value is { } value ? RecordPayloads.Set((conflict.Subject, value)) : RecordPayloads.Remove(conflict.Subject);
+        if (chosen.Value is { } value) return RecordPayloads.Set((conflict.Subject, value));
+        return RecordPayloads.Remove(conflict.Subject);
     }
 
     /// <summary>The nested object with an id, if an entry of this record made it.</summary>
@@ -109,7 +91,8 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => RecordCollections.Of(this, at);
 
-    internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) => WithAuthority(RecordCollections.Since(this, before, at), at);
+    internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) =>
+        WithAuthority(RecordCollections.Since(this, before, at), at);
 
     internal override ReplicatedObject? Nested(ContentHash id) => TryGetChild(id, out var child) ? child : null;
 
@@ -118,7 +101,8 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
         string[] fields = [];
         if (payload.Text("field") is { } field) fields = [field];
         else if (payload.Has("fields")) fields = RecordPayloads.FieldsOf(payload);
-        return base.StandsOn(payload, at).Concat(fields.SelectMany(name => Scope.Log.Cover(at, TagFilter.Of(FieldTag(name)))));
+        var overwritten = fields.SelectMany(name => Scope.Log.Cover(at, TagFilter.Of(FieldTag(name))));
+        return base.StandsOn(payload, at).Concat(overwritten);
     }
 
     internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
@@ -141,7 +125,8 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
     };
 
     /// <inheritdoc/>
-    protected override IEnumerable<Tag> DescribeCreate() => _initial is null ? [] : _initial.Entries.ToArray().Select(e => new Tag(FieldKey, e.Key));
+    protected override IEnumerable<Tag> DescribeCreate() =>
+        _initial is null ? [] : _initial.Entries.ToArray().Select(e => new Tag(FieldKey, e.Key));
 
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeOperation(Literal.Map operation, ContentHash entry)
@@ -152,13 +137,15 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
                 string own = entry.ToString();
                 var made = OpenChild(entry, (Literal.Map)operation["element"]!);
                 var inner = made.TagsOfCreate().Select(tag => InnerTag(own, tag));
-                return [new Tag(FieldKey, operation.Text("field")!), new Tag(MadeKey, entry), new Tag(ChildKey, entry), .. inner];
+                var fieldTag = new Tag(FieldKey, operation.Text("field")!);
+                return [fieldTag, new Tag(MadeKey, entry), new Tag(ChildKey, entry), .. inner];
             case "update":
                 string id = operation.Text("elementHash")!;
                 if (Scope.Held is not null) return [new Tag(ChildKey, id)];
-                return TryGetChild(ContentHash.Parse(id), out var child)
-                    ? [new Tag(ChildKey, id), .. child.Describe((Literal.Map)operation["updatePayload"]!, entry).Select(tag => InnerTag(id, tag))]
-                    : throw new System.Diagnostics.UnreachableException("an admitted update of no child");
+                if (!TryGetChild(ContentHash.Parse(id), out var child))
+                    throw new System.Diagnostics.UnreachableException("an admitted update of no child");
+                var childTags = child.Describe((Literal.Map)operation["updatePayload"]!, entry);
+                return [new Tag(ChildKey, id), .. childTags.Select(tag => InnerTag(id, tag))];
             case "keep":
                 return [new Tag(FieldKey, operation.Text("field")!)];
             default:
@@ -177,12 +164,19 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
 
     /// <summary>The fields that entries write, each once.</summary>
     internal IEnumerable<string> FieldsOf(IEnumerable<int> entries) =>
-        entries.SelectMany(entry => Scope.TagsOf(entry, FieldKey)).Select(tag => tag.Value).Distinct(StringComparer.Ordinal);
+        entries.SelectMany(entry => Scope.TagsOf(entry, FieldKey))
+            .Select(tag => tag.Value)
+            .Distinct(StringComparer.Ordinal);
+
+    /// <summary>The fields of a delta, without a look into nested objects. They are in the order of their arrival, as <see cref="FieldsEver"/> are.</summary>
+    internal IReadOnlyList<string> FieldsBetween(DagVersion start, DagVersion end) =>
+        [.. Changed(Written(FieldKey, RevisionBoundOf(start, end), start, end).Distinct(), start, end)];
 
     internal IReadOnlyList<ConflictCandidate> CandidatesIn(Sight sight, string field)
     {
         var last = sight.Latest(FieldTag(field));
-        return new ItemNumbers(this, sight.At, sight.Counts).Candidates(field, last) ?? ObjectScope.ReadEach(last, entry => CandidateOf(entry, field));
+        return new ItemNumbers(this, sight.At, sight.Counts).Candidates(field, last)
+            ?? ObjectScope.ReadEach(last, entry => CandidateOf(entry, field));
     }
 
     internal ConflictCandidate CandidateOf(int entry, string field)
@@ -200,11 +194,38 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
         };
     }
 
+    /// <summary>Sums of many additions by their fields, each with the version at which it was last read.</summary>
+    internal Dictionary<string, (DagVersion At, ItemNumbers.Sum[] Sums)> LongSums => field ??= new(StringComparer.Ordinal);
+
+    /// <summary>Whether a field holds the amounts of a property, and nothing that readers are shown.</summary>
+    /// <remarks>A key can have slashes, and a property can be called "+". So the name alone does not tell.</remarks>
+    internal bool IsAmount(string field) =>
+        ItemAddition.PropertyFieldOf(field) is { } of
+        && WasWritten(of)
+        && WasWritten(ItemLayout.Field(ItemLayout.Of(of).Key!, ""))
+        && !WasWritten(ItemLayout.Field(of, ""));
+
+    /// <summary>Whether anybody may ever have added to a field.</summary>
+    internal bool HasAmounts(string field) => WasWritten(ItemAddition.FieldOf(field));
+
+    /// <summary>Whether any entry writes or removes a field.</summary>
+    internal bool WasWritten(string field) => Scope.Log.TryFind(TagFilter.Of(FieldTag(field)), out _);
+
+    /// <summary>The addition that an entry makes to a field; null if it makes none.</summary>
+    internal ItemAddition? AdditionIn(int entry, string field)
+    {
+        if (PayloadOf(entry)["fields"] is not Literal.Map fields) return null;
+        bool hasAllFields = Scope.Held is null || !Scope.Log.IsOfBase(entry);
+        return ItemAddition.In(fields, field, hasAllFields);
+    }
+
     /// <inheritdoc/>
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at)
     {
-        if (kind == "inside") return ConditionInside(argument, at, id => TryGetChild(id, out var child) ? child : null);
-        return RecordConditions.Of(kind, argument)?.On((version, from) => View(version, from).Candidates) ?? base.ConditionOf(kind, argument, at);
+        if (kind == "inside")
+            return ConditionInside(argument, at, id => TryGetChild(id, out var child) ? child : null);
+        return RecordConditions.Of(kind, argument)?.On((version, from) => View(version, from).Candidates)
+            ?? base.ConditionOf(kind, argument, at);
     }
 
     private sealed record ReadPayload(int Entry, Literal.Map Payload);
@@ -216,29 +237,58 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
         return _read.Payload;
     }
 
+    private IEnumerable<string> Changed(IEnumerable<string> fields, DagVersion start, DagVersion end)
+    {
+        RecordView before = View(start), after = View(end);
+        return fields.Where(field => !IsAmount(field) && (HasOtherWrites(field) || HasOtherSum(field)));
+
+        bool HasOtherWrites(string field) => !before.Entries(field).SequenceEqual(after.Entries(field));
+
+        // An addition below the last ones can have become void.
+        bool HasOtherSum(string field) => HasAmounts(field) && !before.Summed(field).SequenceEqual(after.Summed(field));
+    }
+
+    private SortedSet<string> Touched(string key, DagVersion bound, DagVersion start, DagVersion end) =>
+        new(Written(key, bound, start, end), StringComparer.Ordinal);
+
+    private IEnumerable<string> Written(string key, DagVersion bound, DagVersion start, DagVersion end)
+    {
+        var filter = TagFilter.OfKeys(Scope.Tag(key, "").Key);
+        var entries = Scope.Log.EntriesBetween(bound, start, filter)
+            .Union(Scope.Log.EntriesBetween(bound, end, filter));
+        return entries.Order().SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value);
+    }
+
     private Verdict CheckAdd(Literal.Map operation)
     {
-        if (!AddFormat.Accepts(operation) || operation["element"] is not Literal.Map element || element.Text("type") is not { } typeId)
+        if (!AddFormat.Accepts(operation)
+            || operation["element"] is not Literal.Map element
+            || element.Text("type") is not { } typeId)
             return Invalid(AddFormat.Refusal(operation, "an add names a field and has a create payload"));
         if (Schema?.CheckObject(operation.Text("field")!, typeId) is { } why) return Invalid(why);
-        if (!Scope.Types.TryGet(typeId, out var type)) return new Reject(RejectCode.Unsupported, "the type of the nested object is not known");
+        if (!Scope.Types.TryGet(typeId, out var type))
+            return new Reject(RejectCode.Unsupported, "the type of the nested object is not known");
         if (!type.CanBeNested) return Invalid("objects of this type cannot be nested");
         return type.CheckCreate(element, Scope.Types, Scope) is { } invalid ? invalid : Verdict.Valid;
     }
 
     private Verdict CheckKeep(Literal.Map operation, DagVersion at)
     {
-        if (!KeepFormat.Accepts(operation)) return Invalid(KeepFormat.Refusal(operation, "a keep names a field and a nested object"));
+        if (!KeepFormat.Accepts(operation))
+            return Invalid(KeepFormat.Refusal(operation, "a keep names a field and a nested object"));
         if (Scope.Held is not null) return IsHeldBy(operation, at) ? Verdict.Valid : UnknownHere;
-        if (ChildIn(operation, at) is not { } child) return Invalid("the nested object is not in the history of the operation");
+        if (ChildIn(operation, at) is not { } child)
+            return Invalid("the nested object is not in the history of the operation");
         return Schema?.CheckObject(operation.Text("field")!, child.TypeId) is { } why ? Invalid(why) : Verdict.Valid;
     }
 
     private Verdict CheckUpdate(Literal.Map operation, DagVersion at)
     {
-        if (!UpdateFormat.Accepts(operation)) return Invalid("an update names a nested object and has an operation on it");
+        if (!UpdateFormat.Accepts(operation))
+            return Invalid("an update names a nested object and has an operation on it");
         if (Scope.Held is not null) return UnknownHere;
-        if (ChildIn(operation, at) is not { } child) return Invalid("the nested object is not in the history of the operation");
+        if (ChildIn(operation, at) is not { } child)
+            return Invalid("the nested object is not in the history of the operation");
         return child.Check(operation["updatePayload"]!, at);
     }
 
@@ -246,8 +296,12 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
     private Verdict.Waiting UnknownHere => new(Dependency.OnEntry(Id));
 
     // What a field can go on holding is in the history, and may be in it.
-    private bool IsHeldBy(Literal.Map keep, DagVersion at) => keep.Text("field") is var field && Scope.Held!.Has(FieldTag(field!))
-        && View(at).Candidates(field!).Any(candidate => candidate.Child?.ToString() == keep.Text("elementHash"));
+    private bool IsHeldBy(Literal.Map keep, DagVersion at)
+    {
+        string field = keep.Text("field")!;
+        if (!Scope.Held!.Has(FieldTag(field))) return false;
+        return View(at).Candidates(field).Any(candidate => candidate.Child?.ToString() == keep.Text("elementHash"));
+    }
 
     private ReplicatedObject? ChildIn(Literal.Map operation, DagVersion at)
     {
