@@ -15,14 +15,19 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Parts;
 
-/// <summary>An operation that a part begins with. All of them together come to what the base has, so the type's own rules and views go on from there.</summary>
-/// <param name="Name">What stands for the entry's hash: the entry's own where the value knows it, since conflicts and orders go by that.</param>
+/// <summary>
+/// A synthetic entry at the start of a partial copy's log.
+/// Together these entries reproduce the snapshot's contents, so the data type's normal rules and views work on top of them.
+/// </summary>
+/// <param name="Name">
+/// The hash to use for the entry. It is the real entry's hash if the snapshot contains it, because conflict winners and ordering depend on hashes.
+/// </param>
 /// <param name="Payload">The operation.</param>
-/// <param name="Fields">The places that it writes: two that write one place stand beside one another, as they did.</param>
+/// <param name="Fields">The fields that the entry writes. Two entries that write the same field are made concurrent, like the real entries.</param>
 internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOnlyList<string> Fields)
 {
-    /// <summary>The operations that come to the items of a collection.</summary>
-    /// <exception cref="InvalidDataException">An item is not as its type has it.</exception>
+    /// <summary>Returns the synthetic entries that reproduce the items of a snapshot range.</summary>
+    /// <exception cref="InvalidDataException">An item does not have the format of its data type.</exception>
     public static IEnumerable<GivenEntry> Of(ReplicatedObject obj, HeldRange range) => (obj, range.Collection) switch
     {
         (ReplicatedSet or NativeSet, StateNames.Elements) => range.Items.Select(item => Element(ReplicatedSet.In(obj)!, item)),
@@ -57,7 +62,7 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
     private static Literal.String TextOf(StateItem item) =>
         Part(item, 2) is Literal.String { Value.Length: > 0 } run && run.Value.Length == item.Size ? run : throw Wrong();
 
-    // Under another hash it would not be found again, or be taken for what is not here.
+    // The key must be the element's hash. Otherwise lookups would miss the element, or treat it as outside the partial copy.
     private static ContentHash HashOf(Literal element, StateItem item, Spelling spelling) =>
         HashIn(item.Key.Span) is var key && CanonicalJson.Hash(element, spelling) == key ? key : throw Wrong();
 
@@ -67,7 +72,8 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         return Plain(entry, By(Part(item, 0), LogPayloads.Append(Part(item, 1))));
     }
 
-    // The sum is that of the authors and of those without one, and what the counter began with is in it.
+    // Creates additions for each author's sum and then for the remainder.
+    // The total consists of the authors' sums, the additions without an author, and the initial value.
     private static IEnumerable<GivenEntry> Sums(ReplicatedCounter counter, IReadOnlyList<StateItem> items)
     {
         var rest = -(BigInteger)counter.Initial;
@@ -89,7 +95,7 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         }
     }
 
-    // As many as one payload has room for.
+    // Groups list items into inserts that each fit into one payload.
     private static IEnumerable<(string Field, Literal Run, int Length)> Inserts(IReadOnlyList<StateItem> items)
     {
         var some = new List<Literal>();
@@ -107,7 +113,7 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         if (some.Count > 0) yield return ("items", new Literal.Array([.. some]), some.Count);
     }
 
-    // One entry can have written several fields. What it wrote into others is not here, or has been replaced.
+    // Groups field values by the entry that wrote them. The real entry may have written more fields, which are outside the range or were overwritten.
     private static IEnumerable<GivenEntry> Writes(IReadOnlyList<StateItem> items, bool isRegister)
     {
         var entries = new Dictionary<ContentHash, (Literal Author, List<(string Field, Literal? Value, ContentHash? Child)> Written)>();
@@ -128,7 +134,7 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         {
             string[] fields = [.. written.Select(one => one.Field)];
             bool isRemoval = written[0].Value is null;
-            // A nested object is not here, but that the field holds it is.
+            // A partial copy lacks the nested object itself, but still records which object the field holds.
             Literal.Map payload;
             if (written is [{ Child: { } child }] && !isRegister) payload = RecordPayloads.Keep(fields[0], child);
             else if (written.Exists(one => one.Child is not null || (one.Value is null) != isRemoval)) throw Wrong();
@@ -139,7 +145,7 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         }
     }
 
-    // One after the other: what is shown, under names of its own.
+    // Chains the visible runs as consecutive inserts. The inserts get new hashes, so element ids differ from those of a full copy.
     private static IEnumerable<GivenEntry> Runs(IEnumerable<(string Field, Literal Run, int Length)> runs)
     {
         (ContentHash Name, int Length)? last = null;
@@ -162,10 +168,11 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
 
     private static ContentHash HashIn(ReadOnlySpan<byte> key) => key.Length == ContentHash.SizeBytes ? ContentHash.FromDigest(key) : throw Wrong();
 
-    private const int InsertBytesMax = Limits.PayloadBytesMax / 8;   // of canonical text: what is stored has up to six bytes for one
+    // The limit is in bytes of canonical JSON. The stored form can need up to six bytes for each of them.
+    private const int InsertBytesMax = Limits.PayloadBytesMax / 8;
     private const int SumDigitsMax = 32;
 
-    // An operation adds a number of 64 bits. Nobody counts so far that it takes many, but somebody may want to keep others from counting.
+    // One operation adds at most a 64-bit amount. Real sums need few operations, but a malicious snapshot could demand enough to stall the reader.
     private const int SumOperationsMax = 65_536;
 
     private static InvalidDataException Wrong() => new("the state has an item that is not as its type has it");

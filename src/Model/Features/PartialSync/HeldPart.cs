@@ -7,18 +7,20 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Parts;
 
-/// <summary>Extent of a part: the ranges of its object that it had at its base.</summary>
-/// <param name="ranges">What it had at its base.</param>
-/// <param name="description">The same for people: "fields a to f".</param>
+/// <summary>The extent of a partial copy: the ranges of the object that it loaded from its snapshot.</summary>
+/// <param name="ranges">The ranges loaded from the snapshot.</param>
+/// <param name="description">The ranges in words, for error messages, such as "fields a to f".</param>
 internal sealed class HeldPart(IReadOnlyList<HeldRange> ranges, string description) : IHeldPart
 {
-    /// <summary>What it had at its base.</summary>
+    /// <summary>The ranges loaded from the snapshot.</summary>
     public IReadOnlyList<HeldRange> Ranges => ranges;
 
-    /// <summary>Records of a log that come before those that are here.</summary>
+    /// <summary>For an append-only log, the number of records before the first record of the partial copy.</summary>
     public int RecordsBefore { get; } = ranges.Where(range => range.Collection == StateNames.Records).Select(range => range.Before).DefaultIfEmpty().Min();
 
-    /// <summary>Whether an index key of the object itself is about something that is here. Those of nested objects never are.</summary>
+    /// <summary>
+    /// Returns true if the partial copy covers the field or element that an index tag refers to. Always false for the tags of nested objects.
+    /// </summary>
     public bool Has(Tag tag) => tag.Key switch
     {
         ReplicatedRecord.FieldKey => Covers(StateNames.Fields, Encoding.UTF8.GetBytes(tag.Value)),
@@ -26,14 +28,20 @@ internal sealed class HeldPart(IReadOnlyList<HeldRange> ranges, string descripti
         _ => !tag.Key.StartsWith("inner-", StringComparison.Ordinal),
     };
 
-    /// <summary>Whether operations cannot be judged by what is here: places in lists and texts are named by entries, which a state does not have.</summary>
+    /// <summary>
+    /// True if the partial copy can only be updated by new snapshots.
+    /// Operations on lists and texts refer to earlier entries, which a snapshot does not contain.
+    /// </summary>
     public bool FollowsClaimsOnly { get; } = ranges.Any(range => range.Collection is StateNames.Items or StateNames.Runs);
 
-    /// <summary>Whether an entry on top can be judged by what is here.</summary>
-    /// <remarks>After a ref-advance, what is here may be void: nobody knows on which capabilities it was written.</remarks>
+    /// <summary>Returns true if the partial copy can validate and apply a new entry with this payload.</summary>
+    /// <remarks>
+    /// It cannot apply new permissions (a ref-advance).
+    /// They may cause existing data to be ignored, and a snapshot does not record which permissions each write relied on.
+    /// </remarks>
     public bool CanFollow(Literal payload) => !FollowsClaimsOnly && (payload as Literal.Map)?.Text("action") != ObjectAuthority.RefAdvance;
 
-    /// <summary>Why an operation cannot be written on top of what is here; null if it can.</summary>
+    /// <summary>Returns the reason why the operation cannot be written to this partial copy, or null if it can.</summary>
     public Reject? WhyNotWritten(ReplicatedObject obj, Literal.Map operation)
     {
         if (FollowsClaimsOnly)
@@ -50,14 +58,14 @@ internal sealed class HeldPart(IReadOnlyList<HeldRange> ranges, string descripti
             $"the operation is about what is not in the part of the object that is here ({description}): take a larger part, or the whole object");
     }
 
-    /// <summary>Says that a part cannot tell.</summary>
-    /// <exception cref="NotHeldException">The index key is about something that is not here.</exception>
+    /// <summary>Throws if the partial copy does not cover the field or element that an index tag refers to.</summary>
+    /// <exception cref="NotHeldException">The field or element is outside the partial copy.</exception>
     public void Require(Tag tag)
     {
         if (!Has(tag)) throw Missing(tag.ValueAsHash is null ? $"'{Reject.Excerpt(tag.Value)}'" : "it");
     }
 
-    /// <summary>What is thrown where something is not here.</summary>
+    /// <summary>Creates the exception for data outside the partial copy. <paramref name="what"/> names the data in the message.</summary>
     public NotHeldException Missing(string what) =>
         new($"{what} is not in the part of the object that is here ({description}): take a larger part, or the whole object");
 

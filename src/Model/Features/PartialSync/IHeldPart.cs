@@ -2,25 +2,27 @@ using Hhs.Model.Parts;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Extent of a part of an object: asked before a view says that something is not there, and before an entry is indexed.</summary>
+/// <summary>The extent of a partial copy. It is checked before a view reports that something is absent, and before an entry is indexed.</summary>
 internal interface IHeldPart
 {
-    /// <summary>Records of a log that come before those that are here.</summary>
+    /// <summary>For an append-only log, the number of records before the first record of the partial copy.</summary>
     int RecordsBefore { get; }
 
-    /// <summary>Whether an index key of the object itself is about something that is here. Those of nested objects never are.</summary>
+    /// <summary>
+    /// Returns true if the partial copy covers the field or element that an index tag refers to. Always false for the tags of nested objects.
+    /// </summary>
     bool Has(Tag tag);
 
-    /// <summary>Says that a part cannot tell.</summary>
-    /// <exception cref="NotHeldException">The index key is about something that is not here.</exception>
+    /// <summary>Throws if the partial copy does not cover the field or element that an index tag refers to.</summary>
+    /// <exception cref="NotHeldException">The field or element is outside the partial copy.</exception>
     void Require(Tag tag);
 
-    /// <summary>What is thrown where something is not here.</summary>
+    /// <summary>Creates the exception for data outside the partial copy. <paramref name="what"/> names the data in the message.</summary>
     NotHeldException Missing(string what);
 
-    /// <summary>Whether an entry on top can be judged by what is here.</summary>
+    /// <summary>Returns true if the partial copy can validate and apply a new entry with this payload.</summary>
     bool CanFollow(Literal payload);
 
-    /// <summary>Why an operation cannot be written on top of what is here; null if it can.</summary>
+    /// <summary>Returns the reason why the operation cannot be written to this partial copy, or null if it can.</summary>
     Reject? WhyNotWritten(ReplicatedObject obj, Literal.Map operation);
 }

@@ -1,5 +1,5 @@
 namespace Hhs.Model.Parts;
 
-/// <summary>A question about what a part of an object does not have. Nobody is told that it is not there.</summary>
-/// <param name="what">What was asked for, and what the part has.</param>
+/// <summary>Thrown when a read needs data outside a partial copy. The data may exist in the full object, so it is not reported as absent.</summary>
+/// <param name="what">The message, which names the requested data and the extent of the partial copy.</param>
 public sealed class NotHeldException(string what) : InvalidOperationException(what);

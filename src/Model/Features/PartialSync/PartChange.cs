@@ -9,10 +9,11 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Parts;
 
-/// <summary>Difference between a part and what it was on an earlier base, for subscribers.</summary>
+/// <summary>The change of a partial copy when it moves to a newer snapshot, in a form that can be reported to subscribers.</summary>
 /// <remarks>
-/// A log of its own has what the two have in common, and beside one another what only one of them has. So each is a version of one object, and the
-/// type itself tells the difference. What the range has left is not told: it is not gone, it is not here. Everything counts: it was judged before.
+/// The class builds a temporary log with the common data first, and the old-only and new-only data on two concurrent branches.
+/// Both copies are then versions of one object, so the data type's own code computes the difference.
+/// Items that merely left the range are not reported, because they were not deleted. No entry is ignored, because permissions were already checked.
 /// </remarks>
 internal sealed class PartChange : IPayloadSource
 {
@@ -34,22 +35,22 @@ internal sealed class PartChange : IPayloadSource
         _log.Append(new(of.Id, Position.Empty, of.Id), [.. Object.TagsOfCreate().Where(tag => tag.Key == ReplicatedObject.ObservesKey)]);
     }
 
-    /// <summary>An object that was as the part before, and is as the part now.</summary>
+    /// <summary>A temporary object that contains both the old and the new partial copy as versions.</summary>
     public ReplicatedObject Object { get; }
 
-    /// <summary>The version at which it is as the part before.</summary>
+    /// <summary>The version of <see cref="Object"/> that equals the old partial copy.</summary>
     public DagVersion Before { get; private set; } = DagVersion.Empty;
 
-    /// <summary>The version at which it is as the part now.</summary>
+    /// <summary>The version of <see cref="Object"/> that equals the new partial copy.</summary>
     public DagVersion After { get; private set; } = DagVersion.Empty;
 
     public Literal.Map PayloadOf(ContentHash entry) => _payloads[entry];
 
-    /// <summary>Compares two parts of one object.</summary>
-    /// <param name="before">The part on the earlier base.</param>
-    /// <param name="at">The version of it that is compared.</param>
-    /// <param name="after">The part now.</param>
-    /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
+    /// <summary>Compares two partial copies of one object.</summary>
+    /// <param name="before">The partial copy that starts from the earlier snapshot.</param>
+    /// <param name="at">The version of <paramref name="before"/> to compare.</param>
+    /// <param name="after">The new partial copy, which is compared at its latest version.</param>
+    /// <exception cref="MissingDependencyException">A referenced object, such as the permissions object, is not available locally.</exception>
     public static PartChange Between(ReplicatedObject before, DagVersion at, ReplicatedObject after)
     {
         HeldRange[] had = [.. ContentOf(before)], has = [.. ContentOf(after)];
@@ -66,7 +67,7 @@ internal sealed class PartChange : IPayloadSource
     private void Items(ReplicatedObject before, DagVersion at, ReplicatedObject after, HeldRange[] has)
     {
         Dictionary<string, StateItem> old = ItemsOf(before, at), now = ItemsOf(after, after.Scope.Log.FrontierVersion);
-        // A counter's sums are one thing: the total has them all.
+        // A counter's sums cannot be split into common and changed items, because the total includes all of them.
         var common = after is ReplicatedCounter ? [] : old.Where(item => !IsHeld(item.Value) || IsUnchanged(item.Key, item.Value)).ToDictionary();
         var shared = Lay(common.Values, _log.Frontier, has[0]);
         Before = VersionOf(Lay(old.Where(item => !common.ContainsKey(item.Key)).Select(item => item.Value), shared, has[0]));
@@ -83,14 +84,14 @@ internal sealed class PartChange : IPayloadSource
         }
     }
 
-    // Writes of one place stand beside one another, and all above what both have.
+    // Appends synthetic entries for the items on top of a position, and returns the new heads. Writes of the same field become concurrent.
     private Position Lay(IEnumerable<StateItem> items, Position on, HeldRange like)
     {
         var lanes = PartLog.Lay(GivenEntry.Of(Object, like with { Items = [.. items] }), on, (entry, prev) => Append(entry.Name, entry.Payload, prev));
         return lanes.Count == 0 ? on : Position.Of([.. lanes]);
     }
 
-    // A list or text is changed as by who edits it: what is between its common beginning and its common end.
+    // Models the change of a list or text as one edit, which replaces everything between the common prefix and the common suffix.
     private void Runs(HeldRange[] had, HeldRange[] has)
     {
         Lay(had.SelectMany(range => range.Items), _log.Frontier, has[0]);
@@ -105,12 +106,13 @@ internal sealed class PartChange : IPayloadSource
         LogRecord[] old = RecordsOf(before, at), now = RecordsOf(after, after.Scope.Log.FrontierVersion);
         var olds = old.Select(record => record.Entry).ToHashSet();
         var nows = now.Select(record => record.Entry).ToHashSet();
-        // Those before the first that both have are not in the range any more. Of what both begin with nothing is told.
+        // Old records before the first common record have left the range. They and the common prefix are not reported.
         int next = Array.FindIndex(old, record => nows.Contains(record.Entry)), same = 0;
         if (next < 0) next = old.Length;
         while (next < old.Length && same < now.Length && old[next].Entry == now[same].Entry) (next, same) = (next + 1, same + 1);
         var change = new PartChange(after, [has[0] with { Items = [], Before = after.Scope.Held!.RecordsBefore + same }]);
-        // The place in the log follows from how many are below: each record has as many as it has before it in either.
+        // A record's order depends on its depth in the log.
+        // So both versions share one chain (the spine), which puts each record deeper than all records before it.
         ContentHash spine = after.Id, lastOld = spine, lastNow = spine;
         foreach (var record in now[same..])
         {
@@ -139,7 +141,7 @@ internal sealed class PartChange : IPayloadSource
         return record.Author is { } author ? payload.With(SignedPayload.Author, author) : payload;
     }
 
-    // A record that one of the two has, and an entry that says nothing in its place for the other.
+    // Appends a record that only one version has on a side branch, and extends the shared chain with an empty placeholder entry.
     private ContentHash Beside(LogRecord record, ContentHash last, ref ContentHash spine)
     {
         var entry = Append(record.Entry, PayloadOf(record), Position.Of(last, spine));
@@ -151,7 +153,7 @@ internal sealed class PartChange : IPayloadSource
 
     private ContentHash Append(ContentHash name, Literal.Map payload, Position on)
     {
-        // One entry can have written something that is as it was, and something that is not.
+        // One real entry can have written both changed and unchanged fields, so its hash may already be in use. Derive a new hash then.
         while (_log.Contains(name)) name = CanonicalJson.Hash(new Literal.Array(name.ToString(), on.ToLiteral()));
         var whole = _isAuthored && !payload.Has(SignedPayload.Author) ? payload.With(SignedPayload.Author, "") : payload;
         _payloads.Add(name, whole);

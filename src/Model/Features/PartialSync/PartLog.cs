@@ -5,26 +5,29 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Parts;
 
-/// <summary>Beginning of a part's log, made from what its base has.</summary>
+/// <summary>Builds the start of a partial copy's log from its snapshot.</summary>
 /// <remarks>
-/// The entries stand in lanes, each on the one before: those that wrote one place are in different lanes, so that none replaces another. All
-/// are below the entry that stands for the base (<see cref="DagLog.EndBase"/>), and what comes later replaces them as it replaces what they stand for.
-/// So a part is an ordinary object, which the types judge and show by the code that they have. Views over states alone would need a second implementation
-/// of every type, and items stored as entries would have names that nobody else has.
+/// <para>The synthetic entries form chains, called lanes.
+/// Entries that wrote the same field are in different lanes, so that none replaces another.
+/// All of them precede the entry that represents the snapshot (<see cref="DagLog.EndBase"/>), so later writes replace them just as they
+/// replace the real entries.</para>
+/// <para>A partial copy is thus an ordinary object, which each data type validates and reads with its normal code.
+/// Views directly over snapshots would need a second implementation of every type.
+/// Storing the items as real entries would give them hashes that no other replica has.</para>
 /// </remarks>
 internal static class PartLog
 {
-    /// <summary>Fills the log of an object that has none yet.</summary>
-    /// <param name="obj">The object, open on an empty log.</param>
-    /// <param name="tips">The version that the base is.</param>
-    /// <param name="held">What the part has.</param>
-    /// <param name="hold">Told each payload by the name of its entry, before any view asks for it.</param>
-    /// <exception cref="InvalidDataException">An item is not as its type has it.</exception>
+    /// <summary>Fills an object's empty log with entries that reproduce a snapshot.</summary>
+    /// <param name="obj">The object, opened on an empty log.</param>
+    /// <param name="tips">The heads of the snapshot's version.</param>
+    /// <param name="held">The ranges loaded from the snapshot.</param>
+    /// <param name="hold">Receives each synthetic entry's hash and payload, before any view needs the payload.</param>
+    /// <exception cref="InvalidDataException">An item does not have the format of its data type.</exception>
     public static void Begin(ReplicatedObject obj, Position tips, HeldPart held, Action<ContentHash, Literal.Map> hold)
     {
         var log = obj.Scope.Log;
         var given = held.Ranges.GroupBy(range => range.Collection).SelectMany(ranges => GivenEntry.Of(obj, Together([.. ranges]))).ToList();
-        // The create entry has written what a field still holds from the beginning; all else is told by the others.
+        // Tag the create entry only for the fields that still have their initial values. Synthetic entries supply all other data.
         var begun = given.Where(entry => entry.Name == obj.Id).SelectMany(entry => obj.Describe(entry.Payload, obj.Id)).ToHashSet();
         log.Append(new(obj.Id, Position.Empty, obj.Id), [.. obj.TagsOfCreate().Where(tag => tag.Key == ReplicatedObject.ObservesKey || begun.Contains(tag))]);
         Lay(given.Where(entry => entry.Name != obj.Id), [obj.Id], (entry, on) => Append(entry.Name, entry.Payload, on));
@@ -44,10 +47,10 @@ internal static class PartLog
         }
     }
 
-    /// <summary>Appends entries in lanes, each on the one before; answers the last ones.</summary>
+    /// <summary>Appends entries in chains, so that entries that write the same field are concurrent. Returns the last entry of each chain.</summary>
     /// <param name="entries">The entries.</param>
-    /// <param name="on">What the lanes begin on.</param>
-    /// <param name="append">Appends one on top of a position, and answers its name.</param>
+    /// <param name="on">The position at which every chain starts.</param>
+    /// <param name="append">Appends one entry on top of a position, and returns the entry's hash.</param>
     public static IReadOnlyList<ContentHash> Lay(IEnumerable<GivenEntry> entries, Position on, Func<GivenEntry, Position, ContentHash> append)
     {
         var lanes = new List<(Position Last, HashSet<string> Fields)>();
@@ -65,10 +68,10 @@ internal static class PartLog
         return [.. lanes.Select(lane => lane.Last[0])];
     }
 
-    /// <summary>What judges who may write an object; null for none.</summary>
+    /// <summary>Returns the permissions that control writes to an object, or null if it has none.</summary>
     public static ObjectAuthority? AuthorityOf(ReplicatedObject obj) => (obj as GuardedObject)?.Authority ?? (obj as Types.Set.ReplicatedSet)?.Authority;
 
-    // Ranges can overlap, and one entry can have written into several.
+    // Merges the ranges of one collection, because ranges can overlap and one entry can have written into several of them.
     private static HeldRange Together(HeldRange[] ranges)
     {
         if (ranges.Length == 1 || ranges[0].Items.All(item => item.Key.IsEmpty)) return ranges[0];

@@ -3,10 +3,10 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Parts;
 
-/// <summary>Edits that turn a list or a text into another: what is between their common beginning and their common end.</summary>
+/// <summary>Computes the edits that turn one list or text into another, by replacing everything between their common prefix and common suffix.</summary>
 internal static class RunEdits
 {
-    /// <summary>Operations on the list as it is.</summary>
+    /// <summary>Returns the operations that turn the current list into the items of a snapshot range.</summary>
     public static IReadOnlyList<Literal.Map> Of(ReplicatedSequence list, HeldRange now)
     {
         var view = list.View(list.Scope.Log.FrontierVersion);
@@ -17,7 +17,7 @@ internal static class RunEdits
         return [.. deletes, .. inserts];
     }
 
-    /// <summary>Operations on the text as it is.</summary>
+    /// <summary>Returns the operations that turn the current text into the text of a snapshot range.</summary>
     public static IReadOnlyList<Literal.Map> Of(ReplicatedText text, HeldRange wanted)
     {
         var view = text.View(text.Scope.Log.FrontierVersion);
@@ -28,7 +28,7 @@ internal static class RunEdits
         return operations;
     }
 
-    /// <summary>The part in which two texts differ, and how long it is in each. A character of two units is in it whole.</summary>
+    /// <summary>Returns the start of the range in which two strings differ, and its length in each string. The range never splits a surrogate pair.</summary>
     public static (int Start, int Removed, int Added) Between(string old, string now)
     {
         var (start, removed, added) = Between(old.Length, now.Length, (i, j) => old[i] == now[j]);
@@ -40,7 +40,7 @@ internal static class RunEdits
         static bool IsWithinPair(string text, int at) => at < text.Length && char.IsLowSurrogate(text[at]);
     }
 
-    // What is left between what two rows have in common at their beginnings and at their ends.
+    // Returns the range that remains of two sequences after removing their common prefix and suffix.
     private static (int Start, int Removed, int Added) Between(int old, int now, Func<int, int, bool> isSame)
     {
         int start = 0, end = 0;

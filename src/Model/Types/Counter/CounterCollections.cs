@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>State of a counter: its total, and the sum of each author.</summary>
+/// <summary>Snapshot contents of a counter: the total and the sum of each author.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class CounterCollections
 {
@@ -22,7 +22,7 @@ internal static class CounterCollections
         StateItem? Find(string author) =>
             view.Value.ByAuthor.GetValueOrDefault(author) is { IsZero: false } sum ? CollectionItems.Sum(CollectionItems.KeyOf(author), sum) : null;
 
-        // The total goes with any of them.
+        // Any addition also changes the total, whose key is the empty string.
         IEnumerable<string> Touched(DagVersion before)
         {
             if (counter.Scope.EntriesSince(counter.Authority, before, at, ReplicatedCounter.AmountKey) is not { Count: > 0 } entries) return [];

@@ -4,11 +4,14 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>Conditions on a total.</summary>
-/// <remarks>Both see the total, as a string. A negative add falsifies <c>atLeast</c>, a positive one <c>atMost</c>. Source: docs/protocol/types.md.</remarks>
+/// <summary>Transaction conditions on the total of a counter: <c>atLeast</c> and <c>atMost</c>.</summary>
+/// <remarks>
+/// Both report the total as a string. A negative addition can make <c>atLeast</c> false, and a positive addition can make <c>atMost</c>
+/// false. Source: docs/protocol/types.md.
+/// </remarks>
 internal static class CounterConditions
 {
-    /// <summary>The condition of a kind; null if there is none, or the argument is not one for it.</summary>
+    /// <summary>Returns the condition of the given kind, or null if the kind is unknown or the argument is invalid.</summary>
     public static ConditionRule<BigInteger>? Of(string kind, Literal argument) => kind switch
     {
         "atLeast" when CounterPayloads.TryReadBound(argument, out var least) => Total(total => total >= least, falsifiedBySign: -1),

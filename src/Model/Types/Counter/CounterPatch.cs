@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>Patch of a counter: the difference is added, whatever others have added since.</summary>
+/// <summary>Undo and restore for a counter. The difference between the two versions is added, so later additions by others are preserved.</summary>
 internal static class CounterPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedCounter counter, Patch patch)

@@ -3,14 +3,14 @@ using System.Numerics;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>Payloads of a counter.</summary>
+/// <summary>Builds the payloads that create and change a counter.</summary>
 public static class CounterPayloads
 {
-    /// <summary>A new counter.</summary>
+    /// <summary>Returns the payload that creates a counter.</summary>
     public static Literal.Map Create(string seed, long initial = 0) =>
         NativeCreate.Of(CounterType.Id, seed).WithIf("initial", initial == 0 ? null : (Literal)Text(initial));
 
-    /// <summary>Adds an amount, negative or positive.</summary>
+    /// <summary>Returns the operation that adds a positive or negative amount.</summary>
     /// <exception cref="ArgumentException">The amount is zero.</exception>
     public static Literal.Map Add(long amount)
     {
@@ -18,11 +18,13 @@ public static class CounterPayloads
         return Literal.Map.Of(("action", "add"), ("amount", Text(amount)));
     }
 
-    /// <summary>Why an operation, free of nonce, author and signature, is none of a counter; null if it is one.</summary>
+    /// <summary>
+    /// Returns the reason why an operation is invalid for a counter, or null if it is valid. The operation must have no nonce, author or signature.
+    /// </summary>
     internal static Reject? Check(Literal.Map operation) => AddFormat.Accepts(operation) ? null
         : new(RejectCode.InvalidOperation, "a counter takes add, with an amount: a 64-bit integer other than 0 as shortest decimal text");
 
-    // Text, since a JSON number is a double; and one spelling only, so that one amount is one payload.
+    // Amounts are strings, because a JSON number is a double. Only the shortest spelling is accepted, so that each amount has exactly one payload.
     internal static bool TryReadAmount(Literal? literal, out long amount)
     {
         amount = 0;
@@ -30,7 +32,7 @@ public static class CounterPayloads
             && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out amount) && amount != 0 && Text(amount) == text;
     }
 
-    // Any whole number in its shortest spelling; no sum of 2^31 amounts takes as many digits as are allowed.
+    // Accepts any integer in its shortest spelling. The length limit exceeds the digits of any sum of 2^31 amounts.
     internal static bool TryReadBound(Literal literal, out BigInteger bound)
     {
         bound = default;
@@ -39,7 +41,7 @@ public static class CounterPayloads
             && bound.ToString(CultureInfo.InvariantCulture) == text;
     }
 
-    /// <summary>Longest text of a bound in a condition, in UTF-16 units.</summary>
+    /// <summary>The maximum length of the bound in an <c>atLeast</c> or <c>atMost</c> condition, in UTF-16 code units.</summary>
     public const int BoundUnitsMax = 40;
 
     private static readonly PayloadFormat AddFormat = new(

@@ -6,11 +6,12 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>A counter in a space.</summary>
+/// <summary>Immutable state of a counter inside a space, where transactions change it.</summary>
 /// <param name="Total">The exact sum.</param>
 public sealed class CounterState(BigInteger Total) : MemberState
 {
-    private ImmutableDictionary<string, BigInteger> _byAuthor = ImmutableDictionary<string, BigInteger>.Empty;   // without those who come to 0
+    // Authors whose sum is 0 are omitted.
+    private ImmutableDictionary<string, BigInteger> _byAuthor = ImmutableDictionary<string, BigInteger>.Empty;
 
     /// <summary>The exact sum.</summary>
     public BigInteger Total { get; } = Total;

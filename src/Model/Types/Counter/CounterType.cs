@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>The counter, <c>hhs-actors/counter_v1</c>.</summary>
+/// <summary>The counter data type, <c>hhs-actors/counter_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class CounterType()
     : NativeType(CounterType.Id, ["add"], ("initial", false, initial => CounterPayloads.TryReadAmount(initial, out _))), IFoldedType

@@ -4,17 +4,17 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>A counter at a version.</summary>
+/// <summary>The value of a counter at one version.</summary>
 /// <param name="Total">The exact sum.</param>
-/// <param name="ByAuthor">The sum of each author's adds, by key id in ordinal order; adds without author are in the total only.</param>
+/// <param name="ByAuthor">The sum of each author's additions, by key id in ordinal order. Additions without an author appear only in the total.</param>
 public sealed record CounterView(
     [property: JsonConverter(typeof(ExactNumberConverter))] BigInteger Total,
     [property: JsonConverter(typeof(ExactNumbersConverter))] IReadOnlyDictionary<string, BigInteger> ByAuthor);
 
-/// <summary>Difference of a counter between two versions.</summary>
-/// <param name="Total">End minus start.</param>
-/// <param name="ByAuthor">The same for each author whose sum differs.</param>
-/// <param name="RevisionBound">A version below which nothing differs.</param>
+/// <summary>The difference of a counter between two versions.</summary>
+/// <param name="Total">The total at the end version minus the total at the start version.</param>
+/// <param name="ByAuthor">The difference for each author whose sum changed.</param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 public sealed record CounterDelta(
     [property: JsonConverter(typeof(ExactNumberConverter))] BigInteger Total,
     [property: JsonConverter(typeof(ExactNumbersConverter))] IReadOnlyDictionary<string, BigInteger> ByAuthor,

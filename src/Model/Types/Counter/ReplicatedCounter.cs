@@ -6,10 +6,10 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>One replicated sum.</summary>
+/// <summary>A replicated counter, in which all concurrent additions are summed.</summary>
 /// <remarks>
-/// Running sums are kept for each chain of the log, so the sum at a version is one look-up a chain.
-/// Source: docs/protocol/types.md.
+/// The counter stores running sums for each chain (linear run of entries) of the log.
+/// The sum at a version therefore costs one lookup per chain. Source: docs/protocol/types.md.
 /// </remarks>
 public sealed class ReplicatedCounter : GuardedObject
 {
@@ -24,10 +24,13 @@ public sealed class ReplicatedCounter : GuardedObject
     /// <inheritdoc/>
     public override string TypeId => CounterType.Id;
 
-    /// <summary>What it began with.</summary>
+    /// <summary>The counter's initial value.</summary>
     internal long Initial => _initial;
 
-    /// <summary>The counter at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the counter's value at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public CounterView View(DagVersion at, DagVersion from)
     {
         CatchUp();
@@ -50,7 +53,7 @@ public sealed class ReplicatedCounter : GuardedObject
         return new(total, byAuthor);
     }
 
-    /// <summary>The counter at a version, as known at that version.</summary>
+    /// <summary>Returns the counter's value at a version, under the permissions known at that version.</summary>
     public CounterView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>
@@ -65,7 +68,7 @@ public sealed class ReplicatedCounter : GuardedObject
         }
         return new(Since(end, after) - Since(start, before), byAuthor, RevisionBoundOf(start, end));
 
-        // What it begins at comes with its first entry.
+        // The initial value belongs to the create entry, so the total of the empty version is 0.
         static BigInteger Since(DagVersion version, CounterView view) => version.Tips.Length == 0 ? 0 : view.Total;
     }
 
@@ -111,7 +114,7 @@ public sealed class ReplicatedCounter : GuardedObject
 
     internal const string AmountKey = "amount";
 
-    // For each chain: positions, ascending, and the sum up to each. 128 bits hold 2^31 amounts of 64 bits.
+    // Stores, for each chain, the ascending positions of the additions and the running sum at each position. 128 bits are enough for 2^31 amounts of 64 bits.
     private sealed class Sums
     {
         private readonly Dictionary<int, (IntList Positions, List<Int128> UpTo)> _chains = [];

@@ -3,13 +3,14 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.GrowSet;
 
-/// <summary>State of a grow-only set: its elements.</summary>
+/// <summary>Snapshot contents of a grow-only set: its elements.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal sealed class GrowSetCollections
 {
     private readonly ReplicatedGrowSet _set;
     private readonly GrowSetView _view;
-    private readonly Dictionary<int, Dictionary<ContentHash, Literal>> _read = [];   // an add has up to a thousand elements, which are looked for one by one
+    // Caches the elements of each entry, because an add has up to 1024 elements that are looked up one by one.
+    private readonly Dictionary<int, Dictionary<ContentHash, Literal>> _read = [];
 
     private GrowSetCollections(ReplicatedGrowSet set, DagVersion at) => (_set, _view) = (set, set.View(at));
 
@@ -32,7 +33,7 @@ internal sealed class GrowSetCollections
         {
             if (tag.ValueAsHash is { } element && _view.AddsOf(element) is [var entry, ..]) added.Add((entry, element));
         }
-        // As they were stored: so each payload is read once.
+        // Sort by storage order, so that each payload is read only once.
         added.Sort(static (one, other) => one.Entry.CompareTo(other.Entry));
         return added.Select(each => ItemOf(each.Element, each.Entry, entriesMax: 1));
     }

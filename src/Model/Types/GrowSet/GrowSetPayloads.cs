@@ -1,20 +1,22 @@
 namespace Hhs.Model.Types.GrowSet;
 
-/// <summary>Payloads of a grow-only set.</summary>
+/// <summary>Builds the payloads that create and change a grow-only set.</summary>
 public static class GrowSetPayloads
 {
-    /// <summary>Most elements of one add, and of a create payload.</summary>
+    /// <summary>The maximum number of elements in one add operation or create payload.</summary>
     public const int ElementsMax = 1024;
 
-    /// <summary>A new set.</summary>
+    /// <summary>Returns the payload that creates a grow-only set.</summary>
     public static Literal.Map Create(string seed, params ReadOnlySpan<Literal> initial) =>
         NativeCreate.Of(GrowSetType.Id, seed).WithIf("initial", initial.Length == 0 ? null : new Literal.Array(initial.ToArray()));
 
-    /// <summary>Adds 1 to 1024 elements.</summary>
+    /// <summary>Returns the operation that adds 1 to 1024 elements.</summary>
     public static Literal.Map Add(params ReadOnlySpan<Literal> elements) =>
         Literal.Map.Of(("action", "add"), ("elements", new Literal.Array(elements.ToArray())));
 
-    /// <summary>Why an operation, free of nonce, author and signature, is none of a grow-only set; null if it is one.</summary>
+    /// <summary>
+    /// Returns the reason why an operation is invalid for a grow-only set, or null if it is valid. The operation must have no nonce, author or signature.
+    /// </summary>
     internal static Reject? Check(Literal.Map operation) =>
         AddFormat.Accepts(operation) && ((Literal.Array)operation["elements"]!).Items.Length > 0 ? null
         : new(RejectCode.InvalidOperation, $"a grow-only set takes add, with 1 to 1024 elements of at most {PayloadValue.BytesMaxText} bytes each");

@@ -4,17 +4,17 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.GrowSet;
 
-/// <summary>A grow-only set in a space.</summary>
+/// <summary>Immutable state of a grow-only set inside a space, where transactions change it.</summary>
 [EditorBrowsable(Never)] public sealed class GrowSetState : MemberState
 {
     private readonly ImmutableDictionary<ContentHash, Literal> _elements;
 
     internal GrowSetState(ImmutableDictionary<ContentHash, Literal> elements) => _elements = elements;
 
-    /// <summary>Whether an element is in the set.</summary>
+    /// <summary>Returns true if the set contains the element.</summary>
     public bool Has(Literal element) => _elements.ContainsKey(CanonicalJson.Hash(element));
 
-    /// <summary>The elements, in ordinal order of their hashes.</summary>
+    /// <summary>Returns the elements, in ordinal order of their hashes.</summary>
     public IEnumerable<Literal> Elements() => _elements.OrderBy(element => element.Key).Select(element => element.Value);
 
     internal override IEnumerable<StateCollection> Collections =>

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.GrowSet;
 
-/// <summary>The grow-only set, <c>hhs-actors/growset_v1</c>.</summary>
+/// <summary>The grow-only set data type, <c>hhs-actors/growset_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class GrowSetType()
     : NativeType(GrowSetType.Id, ["add"], ("initial", false, PayloadFormat.ArrayOf(PayloadValue.Small, GrowSetPayloads.ElementsMax))), IFoldedType

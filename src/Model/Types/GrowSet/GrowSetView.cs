@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.GrowSet;
 
-/// <summary>A grow-only set at a version.</summary>
+/// <summary>The contents of a grow-only set at one version.</summary>
 public sealed class GrowSetView
 {
     private readonly ReplicatedGrowSet _set;
@@ -9,22 +9,22 @@ public sealed class GrowSetView
 
     internal GrowSetView(ReplicatedGrowSet set, DagVersion at, DagVersion from) => (_set, _at, _counts) = (set, at, set.Counts(from));
 
-    /// <summary>Whether an element is in the set.</summary>
+    /// <summary>Returns true if the set contains the element.</summary>
     public bool Has(Literal element) => HasByHash(CanonicalJson.Hash(element));
 
-    /// <summary>Whether the element with a hash is in the set.</summary>
+    /// <summary>Returns true if the set contains the element with the given hash.</summary>
     public bool HasByHash(ContentHash element) => AddsOf(element).Count > 0;
 
-    /// <summary>The hashes of the elements, in ordinal order.</summary>
+    /// <summary>Returns the hashes of the elements, in ordinal order.</summary>
     public IReadOnlyList<ContentHash> ElementHashes() =>
         [.. _set.Scope.TagsWithKey(ReplicatedGrowSet.ElementsKey).Select(tag => tag.ValueAsHash!.Value).Where(HasByHash).Order()];
 
-    /// <summary>The elements, in ordinal order of their hashes.</summary>
+    /// <summary>Returns the elements, in ordinal order of their hashes.</summary>
     public IEnumerable<Literal> Elements()
     {
         var hashes = ElementHashes();
         var elements = new Dictionary<ContentHash, Literal>(hashes.Count);
-        // An add has up to a thousand elements. Each add is read once, in the order in which they were stored.
+        // An add operation has up to 1024 elements, so read each operation only once, in storage order.
         foreach (int entry in hashes.Select(hash => AddsOf(hash)[0]).Distinct().Order())
         {
             foreach (var element in _set.ElementsIn(entry)) elements.TryAdd(CanonicalJson.Hash(element), element);
@@ -40,10 +40,13 @@ public sealed class GrowSetView
     }
 }
 
-/// <summary>Difference of a grow-only set between two versions.</summary>
-/// <param name="Added">Hashes that the end has and the start has not, in ordinal order.</param>
-/// <param name="Removed">The reverse: when the end is not later, or authority has made adds void.</param>
-/// <param name="RevisionBound">A version below which nothing differs.</param>
+/// <summary>The difference of a grow-only set between two versions.</summary>
+/// <param name="Added">The hashes of the elements that only the end version contains, in ordinal order.</param>
+/// <param name="Removed">
+/// The hashes of the elements that only the start version contains.
+/// This happens if the end version does not include the start version, or if a permission change causes an add to be ignored.
+/// </param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 public sealed record GrowSetDelta(IReadOnlyList<ContentHash> Added, IReadOnlyList<ContentHash> Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.GrowSet;
 
-/// <summary>One replicated set to which elements are only ever added.</summary>
+/// <summary>A replicated grow-only set: elements can be added, but never removed.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedGrowSet : GuardedObject
 {
@@ -17,10 +17,13 @@ public sealed class ReplicatedGrowSet : GuardedObject
     /// <inheritdoc/>
     public override string TypeId => GrowSetType.Id;
 
-    /// <summary>The set at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the set's contents at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public GrowSetView View(DagVersion at, DagVersion from) => new(this, at, from);
 
-    /// <summary>The set at a version, as known at that version.</summary>
+    /// <summary>Returns the set's contents at a version, under the permissions known at that version.</summary>
     public GrowSetView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Log;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>Records of a log with their indices.</summary>
+/// <summary>JSON converter for a list of log records with their indices.</summary>
 [EditorBrowsable(Never)] public sealed class IndexedRecordsConverter : TuplesConverter<(int Index, LogRecord Record)>
 {
     /// <inheritdoc/>

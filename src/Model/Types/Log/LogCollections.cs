@@ -3,7 +3,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Log;
 
-/// <summary>State of a log: its records.</summary>
+/// <summary>Snapshot contents of an append-only log: its records.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class LogCollections
 {

@@ -1,11 +1,11 @@
 namespace Hhs.Model.Types.Log;
 
-/// <summary>Payloads of a log.</summary>
+/// <summary>Builds the payloads that create and change an append-only log.</summary>
 public static class LogPayloads
 {
-    /// <summary>A new, empty log.</summary>
+    /// <summary>Returns the payload that creates an empty log.</summary>
     public static Literal.Map Create(string seed) => NativeCreate.Of(LogType.Id, seed);
 
-    /// <summary>Appends a record.</summary>
+    /// <summary>Returns the operation that appends a record.</summary>
     public static Literal.Map Append(Literal value) => Literal.Map.Of(("action", "append"), ("value", value));
 }

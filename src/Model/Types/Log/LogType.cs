@@ -2,7 +2,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Log;
 
-/// <summary>The append-only log, <c>hhs-actors/log_v1</c>.</summary>
+/// <summary>The append-only log data type, <c>hhs-actors/log_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class LogType() : NativeType(LogType.Id, ["append"])
 {

@@ -3,7 +3,7 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Types.Log;
 
-/// <summary>A log at a version.</summary>
+/// <summary>The records of an append-only log at one version.</summary>
 public sealed class LogView
 {
     private readonly ReplicatedLog _log;
@@ -15,10 +15,10 @@ public sealed class LogView
     /// <summary>Number of records.</summary>
     public int Count => Missing + Records.Count;
 
-    /// <summary>The records in order.</summary>
+    /// <summary>Returns all records in order.</summary>
     public IEnumerable<LogRecord> All() => Page(0, int.MaxValue);
 
-    /// <summary>A part of the records.</summary>
+    /// <summary>Returns up to <paramref name="take"/> records in order, starting at the index <paramref name="skip"/>.</summary>
     public IEnumerable<LogRecord> Page(int skip, int take)
     {
         var records = Records;
@@ -26,7 +26,7 @@ public sealed class LogView
         for (int i = skip - Missing; i < records.Count && i - skip + Missing < take; i++) yield return _log.RecordOf(records[i]);
     }
 
-    // Of a part of a log the first records are not here.
+    // The number of leading records that a partial copy lacks. It is 0 for a full copy.
     private int Missing => _log.Scope.Held?.RecordsBefore ?? 0;
 
     internal DagVersion At { get; }
@@ -41,7 +41,7 @@ public sealed class LogView
         return Missing + (at < 0 ? ~at : at);
     }
 
-    // The frontier's own list where everything in it counts: then nothing is copied.
+    // If the view shows the latest version and no entry can be ignored, use the log's own list and avoid a copy.
     private List<int> Records
     {
         get
@@ -53,16 +53,16 @@ public sealed class LogView
     }
 }
 
-/// <summary>One record of a log.</summary>
-/// <param name="Entry">The entry.</param>
-/// <param name="Author">Key id of its author; null without one.</param>
-/// <param name="Value">What it says.</param>
+/// <summary>One record of an append-only log.</summary>
+/// <param name="Entry">The hash of the entry that appended the record.</param>
+/// <param name="Author">The key id of the record's author, or null if it has no author.</param>
+/// <param name="Value">The appended value.</param>
 public sealed record LogRecord(ContentHash Entry, string? Author, Literal Value);
 
-/// <summary>Difference of a log between two versions.</summary>
-/// <param name="Added">Records that only the end has, with their index there.</param>
-/// <param name="Removed">Records that only the start has, with their index there.</param>
-/// <param name="RevisionBound">A version below which nothing differs.</param>
+/// <summary>The difference of an append-only log between two versions.</summary>
+/// <param name="Added">The records that only the end version contains, with their indices in that version.</param>
+/// <param name="Removed">The records that only the start version contains, with their indices in that version.</param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 public sealed record LogDelta(
     [property: JsonConverter(typeof(IndexedRecordsConverter))] IReadOnlyList<(int Index, LogRecord Record)> Added,
     [property: JsonConverter(typeof(IndexedRecordsConverter))] IReadOnlyList<(int Index, LogRecord Record)> Removed,

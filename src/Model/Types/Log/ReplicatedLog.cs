@@ -5,21 +5,24 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Log;
 
-/// <summary>One replicated list at whose end everybody appends.</summary>
+/// <summary>A replicated append-only log: a list in which every writer can only add records at the end.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : GuardedObject(scope, create)
 {
-    private readonly List<int> _ordered = [];   // all records, by generation and hash
-    private IntList _generations;               // of every entry of the graph
+    private readonly List<int> _ordered = [];   // The entry numbers of all records, sorted by generation and then by hash.
+    private IntList _generations;               // The generation of every entry, indexed by entry number. See GenerationOf.
     private DagVersion _applied = DagVersion.Empty;
 
     /// <inheritdoc/>
     public override string TypeId => LogType.Id;
 
-    /// <summary>The log at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the log's records at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public LogView View(DagVersion at, DagVersion from) => new(this, at, from);
 
-    /// <summary>The log at a version, as known at that version.</summary>
+    /// <summary>Returns the log's records at a version, under the permissions known at that version.</summary>
     public LogView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>
@@ -47,7 +50,7 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
         ? ListConditions.Length(argument, (at, from) => View(at, from).Count, canShrink: _ => false, canGrow: _ => true)
         : base.ConditionOf(kind, argument, at);
 
-    /// <summary>All records of the log, in order.</summary>
+    /// <summary>The entry numbers of all records, in display order. Reading the property first sorts in any new entries.</summary>
     internal List<int> Ordered
     {
         get
@@ -59,7 +62,7 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
             _applied = frontier;
             foreach (int entry in added.Order(Comparer<int>.Create(Compare)))
             {
-                // New records mostly go to the end; each is looked for from there.
+                // Most new records belong at the end, so check the end before searching.
                 if (_ordered.Count == 0 || Compare(_ordered[^1], entry) < 0) _ordered.Add(entry);
                 else _ordered.Insert(~_ordered.BinarySearch(entry, Comparer<int>.Create(Compare)), entry);
             }
@@ -75,7 +78,7 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
         return new(Scope.Log.HashOf(entry), AuthorOf(entry), payload["value"]!);
     }
 
-    /// <summary>The length of the longest path from an entry down to one without predecessors.</summary>
+    /// <summary>Returns an entry's generation: the length of the longest path from the entry to an entry without predecessors.</summary>
     internal int GenerationOf(int entry)
     {
         NoteGenerations();

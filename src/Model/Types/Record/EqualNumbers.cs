@@ -1,17 +1,21 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Lost updates of a number in an item: two shops each change 10 to 9, and the equal values hide that 8 are left.</summary>
-/// <remarks>Only readers ask, so releases need not agree on it. Source: docs/conflicts.md.</remarks>
+/// <summary>
+/// Detects lost updates of a number in a map item. Example: two shops each change a stock from 10 to 9, and the equal values hide that only 8 are left.
+/// </summary>
+/// <remarks>The result is only shown to readers, so different releases need not agree on it. Source: docs/conflicts.md.</remarks>
 internal static class EqualNumbers
 {
-    /// <summary>Whether concurrent writes have each replaced a number by the same one, and at least one did more than resolve a conflict.</summary>
+    /// <summary>
+    /// Returns true if concurrent writes each replaced a number with the same new number, and at least one of the writes did more than resolve a conflict.
+    /// </summary>
     /// <param name="record">The record.</param>
-    /// <param name="view">The record now.</param>
-    /// <param name="field">A field.</param>
-    /// <param name="candidates">Its candidates there, whose values are equal. Additions are never among several candidates.</param>
+    /// <param name="view">The view of the record in which the conflict is checked.</param>
+    /// <param name="field">The name of the field.</param>
+    /// <param name="candidates">The field's concurrent writes in that view, whose values are equal. If there are several, none is an addition.</param>
     public static bool HideAChange(ReplicatedRecord record, RecordView view, string field, IReadOnlyList<ConflictCandidate> candidates)
     {
-        // A part has no history, which tells what a write has replaced.
+        // A partial copy lacks the history that shows which value a write replaced.
         if (candidates.Count < 2 || record.Scope.Held is not null || !IsNumber(candidates[0].Value)) return false;
         if (ItemLayout.Of(field) is not ({ } key, var property) || ValuesOf(view, key, property) is []) return false;
         var log = record.Scope.Log;
@@ -20,7 +24,7 @@ internal static class EqualNumbers
         {
             log.TryIndex(candidate.Entry, out int entry);
             var seen = view.Earlier(log.VersionOf(log.PrevOf(entry)));
-            // Sales from a counter are additions, so equal counts of it agree.
+            // If the property is used as a counter, its changes are additions. Equal absolute writes then simply agree.
             if (record.HasAmounts(field) && seen.Entries(ItemAddition.FieldOf(field)).Count > 0) continue;
             var replaced = ValuesOf(seen, key, property);
             if (replaced.Length == 0 || !replaced.All(IsNumber)) continue;
@@ -31,7 +35,7 @@ internal static class EqualNumbers
         return false;
     }
 
-    // None where the item is not there. An empty property is the item itself.
+    // Returns the concurrent values of a property, or none if the item does not exist. An empty property name means the item itself.
     private static Literal?[] ValuesOf(RecordView view, string key, string property)
     {
         if (ItemLayout.AddedAs(view.Candidates(ItemLayout.Field(key, ""))) is not { } added) return [];
@@ -39,7 +43,7 @@ internal static class EqualNumbers
         return writes.Count > 0 ? [.. writes.Select(write => write.Value)] : [ItemLayout.ValueOf(added, property, writes)];
     }
 
-    // An app's number is stored as a text only if a double would write other digits, as of 9.50. So "9" is a text.
+    // An app's number is stored as a string only if a double would print other digits, as for 9.50. So the string "9" is real text and not a number.
     private static bool IsNumber(Literal? value) => value switch
     {
         Literal.Number => true,
@@ -49,9 +53,9 @@ internal static class EqualNumbers
         _ => false,
     };
 
-    /// <summary>The <see cref="Conflict.Hint"/> of such a conflict.</summary>
+    /// <summary>The <see cref="Conflict.Hint"/> that explains a possible lost update to the user.</summary>
     public const string Hint = "Concurrent writes changed this number to the same value. If each added or subtracted, only one of them counts: "
         + "write the right number. With a counter, all additions count (docs/counters.md).";
 
-    private const int WritesMax = 64;   // each costs a look at the history
+    private const int WritesMax = 64;   // Limits the work, because each checked write needs a query of the history.
 }

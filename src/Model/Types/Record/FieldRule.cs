@@ -1,14 +1,14 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Rule for one field of a record.</summary>
-/// <param name="Type">string, number, integer, boolean, array, map, any or object.</param>
-/// <param name="IsRequired">Whether the field is there from the beginning and is never removed.</param>
-/// <param name="Min">Lowest number, or least units, items or keys.</param>
-/// <param name="Max">Highest number, or most units, items or keys.</param>
-/// <param name="ContentType">Type id of the nested objects.</param>
+/// <summary>The schema rule for one field of a record.</summary>
+/// <param name="Type">The kind of value: string, number, integer, boolean, array, map, any or object.</param>
+/// <param name="IsRequired">True if the field must exist when the record is created and can never be removed.</param>
+/// <param name="Min">The lowest allowed number, or the minimum length of a string (in UTF-16 code units), array or map.</param>
+/// <param name="Max">The highest allowed number, or the maximum length of a string (in UTF-16 code units), array or map.</param>
+/// <param name="ContentType">The type id of the nested object, for a field of the kind object.</param>
 public sealed record FieldRule(string Type, bool IsRequired = false, double? Min = null, double? Max = null, string? ContentType = null)
 {
-    /// <summary>The rule as the schema spells it.</summary>
+    /// <summary>Returns the rule in the JSON form that a schema uses.</summary>
     public Literal.Map ToLiteral()
     {
         var rule = Literal.Map.Of(("type", Type));

@@ -1,13 +1,13 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Writes and removals of fields, packed into as few operations as have room for them.</summary>
+/// <summary>Collects writes and removals of record fields, and packs them into as few operations as the size limits allow.</summary>
 internal sealed class FieldWrites
 {
     private readonly List<List<(string Field, Literal Value)>> _sets = [];
     private readonly List<string> _removed = [];
     private int _bytes;
 
-    /// <summary>Writes fields, by one operation if they fit into one.</summary>
+    /// <summary>Adds writes of fields. The fields stay together in one operation if they fit.</summary>
     public void Set(params IReadOnlyList<(string Field, Literal Value)> fields)
     {
         int[] sizes = [.. fields.Select(each => JsonText.Write(Literal.Map.Of(each)).Length)];

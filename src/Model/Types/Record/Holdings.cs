@@ -1,9 +1,9 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Index of the entries that made a field of a record hold a nested object, at any version.</summary>
+/// <summary>Index of the entries that assigned a nested object to a field of a record, across all versions.</summary>
 /// <remarks>
-/// An add says so by its tags. What a keep is about only its payload says, so each entry that can be one is read, once, and none in a record that never had
-/// a nested object.
+/// An <c>add</c> operation can be recognized by its tags, but a <c>keep</c> operation only by its payload.
+/// So the index reads the payload of each possible <c>keep</c> once. It reads no payloads if the record never had a nested object.
 /// </remarks>
 internal sealed class Holdings(ReplicatedRecord record)
 {
@@ -11,17 +11,17 @@ internal sealed class Holdings(ReplicatedRecord record)
     private readonly Dictionary<string, HashSet<ContentHash>> _inField = new(StringComparer.Ordinal);
     private DagVersion _applied = DagVersion.Empty;
 
-    /// <summary>All nested objects that were ever made, in the order of their arrival.</summary>
+    /// <summary>The ids of all nested objects that were ever created, in the order of their arrival.</summary>
     public IEnumerable<ContentHash> Children => record.Scope.TagsWithKey(ReplicatedRecord.MadeKey).Select(tag => tag.ValueAsHash!.Value);
 
-    /// <summary>The entries that made a field hold a nested object, with the field.</summary>
+    /// <summary>Returns the entries that assigned the nested object to a field, each with the field's name.</summary>
     public IReadOnlyList<(int Entry, string Field)> Of(ContentHash child)
     {
         CatchUp();
         return _ofChild.GetValueOrDefault(child) ?? [];
     }
 
-    /// <summary>The nested objects that a field ever held.</summary>
+    /// <summary>Returns the ids of all nested objects that the field ever held.</summary>
     public IEnumerable<ContentHash> ChildrenIn(string field)
     {
         CatchUp();
@@ -37,7 +37,7 @@ internal sealed class Holdings(ReplicatedRecord record)
         {
             if (scope.TagsOf(entry, ReplicatedRecord.FieldKey).Take(2).ToArray() is not [var field]) continue;
             if (scope.TagsOf(entry, ReplicatedRecord.MadeKey).Any()) Add(entry, scope.Log.HashOf(entry), field.Value);
-            // What is kept was made before, so nothing is read until there is something to keep.
+            // A keep operation refers to an earlier nested object, so no payload is read before the first one exists.
             else if (_ofChild.Count > 0 && scope.PayloadOf(entry) is var payload && payload.Text("action") == "keep")
                 Add(entry, ContentHash.Parse(payload.Text("elementHash")!), field.Value);
         }

@@ -1,15 +1,18 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>An addition to a property of an item: one <c>set</c> writes <c>pen/</c>, the new number in <c>pen/Stock</c>, and <c>pen/Stock/+</c>.</summary>
+/// <summary>
+/// An addition to a numeric property of a map item.
+/// One <c>set</c> operation writes the item's field <c>pen/</c>, the new number in <c>pen/Stock</c>, and the amount in <c>pen/Stock/+</c>.
+/// </summary>
 /// <remarks>Source: docs/protocol/counters.md.</remarks>
-/// <param name="Amount">So much more or less.</param>
-/// <param name="IsExact">Whether the number beside it has all that its writer had seen. A partial copy may not know that sum.</param>
+/// <param name="Amount">The positive or negative amount.</param>
+/// <param name="IsExact">True if the new number includes every addition that its writer had seen. A partial copy may not know that sum.</param>
 internal readonly record struct ItemAddition(decimal Amount, bool IsExact)
 {
-    /// <summary>The addition to a field among those of one <c>set</c>; null if they have none.</summary>
-    /// <param name="fields">The fields.</param>
-    /// <param name="field">That of a property.</param>
-    /// <param name="areAll">False for an entry of a snapshot, which lacks the fields that were written again since.</param>
+    /// <summary>Returns the addition that a <c>set</c> operation makes to a field, or null if it makes none.</summary>
+    /// <param name="fields">The fields that the operation writes.</param>
+    /// <param name="field">The name of the property's field, such as <c>pen/Stock</c>.</param>
+    /// <param name="areAll">False for an entry rebuilt from a snapshot, which lacks the fields that were overwritten later.</param>
     public static ItemAddition? In(Literal.Map fields, string field, bool areAll = true)
     {
         if (fields.Count < 2 || fields[FieldOf(field)] is not { } written || ItemLayout.Of(field) is not ({ } key, { Length: > 0 })) return null;
@@ -22,28 +25,28 @@ internal readonly record struct ItemAddition(decimal Amount, bool IsExact)
         };
     }
 
-    /// <summary>The fields of a <c>set</c> without its additions: such a one can be written twice.</summary>
+    /// <summary>Returns the fields of a <c>set</c> operation without its additions, so that writing the result twice is harmless.</summary>
     public static Literal.Map Without(Literal.Map fields) =>
         Literal.Map.FromPairs([.. fields.Entries.ToArray().Where(each => In(fields, PropertyFieldOf(each.Key) ?? each.Key) is null)]);
 
-    /// <summary>The field of a property's amounts.</summary>
+    /// <summary>Returns the name of the field that holds a property's amounts, such as <c>pen/Stock/+</c>.</summary>
     public static string FieldOf(string field) => field + Suffix;
 
-    /// <summary>The property's field of which a field would hold the amounts; null if its name is not of that kind.</summary>
+    /// <summary>Returns <c>pen/Stock</c> for <c>pen/Stock/+</c>. Returns null if the name does not have the form of an amount field.</summary>
     public static string? PropertyFieldOf(string field) =>
         field.EndsWith(Suffix, StringComparison.Ordinal) && field[..^Suffix.Length] is var of && ItemLayout.Of(of) is (not null, { Length: > 0 }) ? of : null;
 
-    /// <summary>The two fields that say it, given the new number.</summary>
+    /// <summary>Returns the two field writes that store this addition: the new number and the amount.</summary>
     public (string Field, Literal Value)[] FieldsFor(string field, decimal number)
     {
         Literal amount = ItemNumber.ToText(Amount);
         return [(field, ItemNumber.ToLiteral(number)), (FieldOf(field), IsExact ? amount : new Literal.Array(amount))];
     }
 
-    /// <summary>Most characters of key and property together.</summary>
+    /// <summary>The maximum combined length of an item's key and property name, in UTF-16 code units.</summary>
     public const int NameUnitsMax = RecordPayloads.NameUnitsMax - 3;
 
-    /// <summary>Most additions to one item in one operation.</summary>
+    /// <summary>The maximum number of additions to one item in one operation.</summary>
     public const int PerOperationMax = (RecordPayloads.FieldsMax - 1) / 2;
 
     private const string Suffix = "/+";

@@ -1,14 +1,16 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Fields of a record that is a map: <c>KEY/</c> holds an item as it was added, <c>KEY/PROPERTY</c> a property that was changed since.</summary>
-/// <remarks>A typed list is such a map, with a list of its keys in the field <see cref="Order"/>. Source: docs/types/collections.md.</remarks>
+/// <summary>
+/// The layout of a map inside a record. The field <c>KEY/</c> holds an item as it was added, and <c>KEY/PROPERTY</c> holds a property that was changed later.
+/// </summary>
+/// <remarks>A typed list is such a map, with the list of its keys in the field <see cref="Order"/>. Source: docs/types/collections.md.</remarks>
 internal static class ItemLayout
 {
-    /// <summary>The name of a record's field; an empty property for that of the item itself.</summary>
+    /// <summary>Returns the name of the field for an item's property. An empty property name gives the field of the item itself.</summary>
     public static string Field(string key, string property) => $"{key}/{property}";
 
-    /// <summary>The key and the property that a field is of; a null key where it is of no item.</summary>
-    /// <remarks>One with half a character is of none: in the index it is another after a restart.</remarks>
+    /// <summary>Splits a field name into an item's key and a property name. The key is null if the field belongs to no item.</summary>
+    /// <remarks>A name with a lone surrogate belongs to no item, because the index holds a different name for it after a restart.</remarks>
     public static (string? Key, string Property) Of(string field)
     {
         int slash = field.LastIndexOf('/');
@@ -16,20 +18,23 @@ internal static class ItemLayout
         return (field[..slash], field[(slash + 1)..]);
     }
 
-    /// <summary>The value in the field of an item itself; null where the item is not there.</summary>
-    /// <remarks>It is the last write that is not a removal. A change wins over a concurrent removal, so nothing that was written is lost.</remarks>
+    /// <summary>Returns the value of an item's own field, given that field's concurrent writes. Returns null if the item does not exist.</summary>
+    /// <remarks>The winner is the last write that is not a removal. A change wins over a concurrent removal, so no written data is lost.</remarks>
     public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
-    /// <summary>The value of a property, given the writes of its field. Without any it is as the item was added; <see cref="Absent"/> for none.</summary>
+    /// <summary>
+    /// Returns the value of a property, given the concurrent writes of its field.
+    /// Without writes, the value comes from the item as it was added. Returns <see cref="Absent"/> if the property has no value.
+    /// </summary>
     public static Literal ValueOf(Literal? added, string name, IReadOnlyList<ConflictCandidate> writes) =>
         (ConflictWinner.Among(writes) is { } shown ? shown.Value : (added as Literal.Map)?[name]) ?? Absent;
 
-    /// <summary>True for an item with properties, the value for one without.</summary>
+    /// <summary>Returns the item without its properties: the literal <c>true</c> if the item is a JSON object, otherwise the item's value.</summary>
     public static Literal Itself(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;
 
-    /// <summary>Value of a property that an item had and has no more: an operation cannot write some fields and remove others.</summary>
+    /// <summary>The marker value of a removed property. It is needed because one operation cannot both write and remove fields.</summary>
     public static readonly Literal Absent = Literal.Map.Of(("absent", true));
 
-    /// <summary>The field of a typed list's keys, and the seed of the list in it.</summary>
+    /// <summary>The name of the field that holds a typed list's keys. It is also the seed of the nested list in that field.</summary>
     public const string Order = "order";
 }

@@ -2,11 +2,14 @@ using System.Globalization;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Numbers that add up in items, and their amounts: decimals with at most 15 digits before the point and 9 behind it.</summary>
-/// <remarks>As a literal, one is a number if a double writes the same digits, else a text: <c>"1.10"</c>. Source: docs/protocol/counters.md.</remarks>
+/// <summary>Parses and formats the numbers and amounts of counters in map items: decimals with at most 15 digits before the point and 9 after it.</summary>
+/// <remarks>
+/// A value is stored as a JSON number if a double prints the same digits. Otherwise it is stored as a string, such as <c>"1.10"</c>.
+/// Source: docs/protocol/counters.md.
+/// </remarks>
 internal static class ItemNumber
 {
-    /// <summary>Reads a literal; false if it is no such number.</summary>
+    /// <summary>Reads a JSON number or numeric string. Returns false if the value is not a number within the limits.</summary>
     public static bool TryRead(Literal? value, out decimal number)
     {
         number = 0;
@@ -18,12 +21,12 @@ internal static class ItemNumber
         };
     }
 
-    /// <summary>Reads digits, perhaps with a minus before them and a point between them; false if they are no such number.</summary>
+    /// <summary>Parses digits with an optional minus sign and decimal point. Returns false if the text is not a number within the limits.</summary>
     public static bool TryParse(string text, out decimal number)
     {
         number = 0;
         if (text.Length > UnitsMax) return false;
-        // The parser of .NET takes more spellings, and rounds.
+        // Check the format first, because decimal.TryParse accepts more spellings and rounds silently.
         var digits = text.AsSpan(text.StartsWith('-') ? 1 : 0);
         int point = digits.IndexOf('.');
         if (!IsDigits(point < 0 ? digits : digits[..point])) return false;
@@ -33,11 +36,13 @@ internal static class ItemNumber
         return true;
     }
 
-    /// <summary>Whether a number is within the limits.</summary>
+    /// <summary>Returns true if the number has at most 15 digits before the point and 9 after it.</summary>
     public static bool Fits(decimal number) => Math.Abs(number) < Bound && decimal.Round(number, DecimalsMax) == number;
 
-    /// <summary>The literal that a sum is stored as.</summary>
-    /// <remarks>It has no zeros at its end: 0.25 + 0.25 would be the text "0.50", with which a web page cannot calculate.</remarks>
+    /// <summary>Returns the JSON value that stores a sum.</summary>
+    /// <remarks>
+    /// Trailing zeros of the fraction are removed. Otherwise 0.25 + 0.25 would become the string "0.50", which a web page cannot use as a number.
+    /// </remarks>
     public static Literal ToLiteral(decimal number)
     {
         string text = ToText(number);
@@ -46,19 +51,19 @@ internal static class ItemNumber
         return near.ToString() == text ? near : text;
     }
 
-    /// <summary>The digits of a number.</summary>
+    /// <summary>Formats a number in the invariant culture, rounded to 9 decimals.</summary>
     public static string ToText(decimal number) => decimal.Round(number, DecimalsMax).ToString(CultureInfo.InvariantCulture);
 
     private static bool IsDigits(ReadOnlySpan<char> text) => text.Length > 0 && !text.ContainsAnyExceptInRange('0', '9');
 
-    // A double below a millionth has an exponent in its text.
+    // Use decimal.TryParse directly, because the text of a double below one millionth has an exponent.
     private static bool TryRead(Literal.Number written, out decimal number)
     {
         bool isRead = decimal.TryParse(written.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out number);
         return isRead && Fits(number) && (number != 0 || written.Value == 0);
     }
 
-    /// <summary>The limits, for messages.</summary>
+    /// <summary>The limits in words, for error messages.</summary>
     public const string LimitsText = "15 digits before the point and 9 behind it";
 
     private const decimal Bound = 1e15m;

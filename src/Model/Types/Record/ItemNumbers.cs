@@ -1,22 +1,25 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Fields of a record at a version as readers see them: numbers of items are added up, and the fields of their amounts are hidden.</summary>
+/// <summary>Computes the counters in map items at one version: sums the additions to a property, and hides the fields that store their amounts.</summary>
 /// <remarks>
-/// A number is the last count, plus every addition that the count had not seen. Each exact addition carries that sum for its own history.
-/// So a reader begins at the latest one and adds what was written beside it: that costs the concurrent writes, however long the history is.
-/// Snapshots and conditions use the fields as they were written, since earlier releases must come to the same. Source: docs/protocol/counters.md.
+/// <para>A "count" is a write of an absolute value. A number is the last count plus every addition that the count had not seen.
+/// Each exact addition stores that sum for its own history.
+/// A reader therefore starts at the latest exact write and adds the concurrent additions.
+/// The cost depends on the number of concurrent writes, not on the length of the history.</para>
+/// <para>Snapshots and conditions use the fields as they were written, because earlier releases must compute the same results.
+/// Source: docs/protocol/counters.md.</para>
 /// </remarks>
 /// <param name="record">The record.</param>
-/// <param name="at">The version.</param>
-/// <param name="isLive">Which entries are not void; null where none is.</param>
+/// <param name="at">The version to read.</param>
+/// <param name="isLive">Returns false for an ignored entry. Null if no entry is ignored.</param>
 internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<int, bool>? isLive)
 {
     private DagLog Log => record.Scope.Log;
 
     private bool IsPart => record.Scope.Held is not null;
 
-    /// <summary>The candidates of a field, given its last writes; null where they are those writes.</summary>
-    /// <remarks>Of a number they are the counts that stand against one another, each with what was added after or beside it.</remarks>
+    /// <summary>Returns the values that compete for a field, given its latest writes. Returns null if those writes apply unchanged.</summary>
+    /// <remarks>For a counter, the candidates are the conflicting absolute writes, each plus the later and concurrent additions.</remarks>
     public IReadOnlyList<ConflictCandidate>? Candidates(string field, IReadOnlyList<int> last)
     {
         if (last.Count == 0 || field[^1] == '/' || !field.Contains('/', StringComparison.Ordinal)) return null;
@@ -25,26 +28,28 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
         if (IsPart && Log.IsOfBase(last[0])) return InSnapshot(field, last);
         var sums = SumsOf(field, last);
         int shown = sums[ConflictWinner.Index].Start;
-        // As for every property, a write that has seen two rivals settles their conflict.
+        // As for any property, a write that has seen two conflicting writes resolves their conflict.
         var open = sums.Where(sum => sum.Start == shown || !last.Any(write => Log.Precedes(sum.Start, write) && Log.Precedes(shown, write)));
         return [.. open.Select(sum => sum.AddedTo(record.CandidateOf(sum.Start, field)))];
     }
 
-    /// <summary>The fields that add an amount here, given the number that comes of it.</summary>
+    /// <summary>Returns the field writes that add <paramref name="amount"/> at this version, given the resulting number.</summary>
     public (string Field, Literal Value)[] Adding(string field, decimal amount, decimal number)
     {
-        // A snapshot has the last writes alone. Only one that is exact tells the sum.
+        // A snapshot contains only the latest writes. So a partial copy knows the true sum only if there is no such write, or a single exact one.
         bool isExact = !IsPart || Latest(field, null) switch { [] => true, [var only] => IsExact(only, field), _ => false };
         return new ItemAddition(amount, isExact).FieldsFor(field, number);
     }
 
-    /// <summary>A write, and the amounts that it had not seen.</summary>
-    /// <remarks>Whole parts and fractions are kept apart: a decimal would round a long sum, and otherwise in each order of arrival.</remarks>
+    /// <summary>A write of a number, and the sum of the additions that the write had not seen.</summary>
+    /// <remarks>
+    /// Whole parts and fractions are summed separately. A single decimal would round a long sum, and the result would depend on the order of arrival.
+    /// </remarks>
     internal readonly record struct Sum(int Start, int Terms = 0, decimal Whole = 0, decimal Fraction = 0)
     {
         public Sum Plus(decimal amount) => new(Start, Terms + 1, Whole + decimal.Truncate(amount), Fraction + (amount - decimal.Truncate(amount)));
 
-        // A missing property begins at 0. To anything else that is no number, nothing is added.
+        // A missing property starts at 0. Any other value that is not a number stays unchanged.
         public ConflictCandidate AddedTo(ConflictCandidate write)
         {
             bool isMissing = write.Child is null && (write.Value ?? ItemLayout.Absent).Equals(ItemLayout.Absent);
@@ -53,7 +58,7 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
         }
     }
 
-    // In ascending order of the hashes of the writes that they begin with.
+    // Returns one sum for each competing write, in ascending order of the writes' hashes.
     private Sum[] SumsOf(string field, IReadOnlyList<int> last)
     {
         var read = new Dictionary<int, ItemAddition?>();
@@ -71,11 +76,12 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
         ItemAddition? AdditionOf(int entry) => read.TryGetValue(entry, out var known) ? known : read[entry] = record.AdditionIn(entry, field);
     }
 
-    // While only partial copies add, no write has the sum. Each change would cost all those before it.
+    // Continues a cached sum, or returns null if that is impossible. While only partial copies add, no write stores the sum.
+    // Without the cache, each change would read all earlier additions again.
     private Sum[]? Continued(string field, Func<int, ItemAddition?> additionOf)
     {
         if (isLive is not null || !record.LongSums.TryGetValue(field, out var known) || !Log.Includes(at, known.At)) return null;
-        record.LongSums.Remove(field);   // for good, once a write has the sum
+        record.LongSums.Remove(field);   // The sum is cached again below, unless a newer write stores the exact number.
         var sums = known.Sums;
         foreach (int entry in Since(known.At, field))
         {
@@ -92,14 +98,15 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
         record.LongSums[field] = (at, sums);
     }
 
-    // Without the history, one of the totals is shown. Additions are no rivals.
+    // A snapshot has no history, so one of the written totals is shown. Additions do not appear as conflicts.
     private ConflictCandidate[] InSnapshot(string field, IReadOnlyList<int> last)
     {
         int shown = last[ConflictWinner.Index];
         return Read(field, record.AdditionIn(shown, field) is null ? last.Where(entry => record.AdditionIn(entry, field) is null) : [shown]);
     }
 
-    // Keys can have slashes. So the field is also the property "+" of the item "pen/Stock", if there is one.
+    // Keys can contain slashes, so "pen/Stock/+" may also be the property "+" of an item "pen/Stock".
+    // Returns the writes of that property, without the amounts.
     private ConflictCandidate[]? BesideAmounts(string field, string of) =>
         record.WasWritten(of) ? Read(field, Latest(field, entry => record.AdditionIn(entry, of) is null)) : null;
 
@@ -116,7 +123,7 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
         return isLive is null ? entries : entries.Where(isLive);
     }
 
-    private const int RivalsMax = 64;   // each costs a pass over the additions
+    private const int RivalsMax = 64;   // Limits the conflicting writes, because each one costs a pass over the additions.
     private const int RememberedFrom = 16;
     private const int RememberedMax = 1024;
 }

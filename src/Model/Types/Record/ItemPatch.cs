@@ -1,20 +1,26 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Patch of the items of a map: one goes if it is as in <c>from</c>, and comes if it is not there. Its properties are patched one by one.</summary>
-/// <remarks>Patching fields would not do: a property without a field of its own is in that of the item. See <see cref="ItemLayout"/>.</remarks>
+/// <summary>
+/// Undo and restore for the items of a map. An item is removed if it is unchanged since the patch's <c>from</c> version, and is added back
+/// if it is missing. Properties are patched one by one.
+/// </summary>
+/// <remarks>
+/// Patching the record's fields directly would be wrong, because a property without its own field is stored in the item's field.
+/// See <see cref="ItemLayout"/>.
+/// </remarks>
 internal sealed class ItemPatch
 {
     private readonly ReplicatedRecord _record;
     private readonly Patch _patch;
     private readonly Sight _from, _to, _now;
-    private readonly ILookup<string?, string> _written;   // by key: the properties whose fields differ between the three versions
-    private readonly Dictionary<string, bool> _isThere = new(StringComparer.Ordinal);   // of the items that were patched
+    private readonly ILookup<string?, string> _written;   // For each item key, the properties whose fields differ between the three versions.
+    private readonly Dictionary<string, bool> _isThere = new(StringComparer.Ordinal);   // For each patched item, whether it exists after the patch.
 
-    /// <summary>Plans the patch.</summary>
-    /// <param name="record">The map.</param>
-    /// <param name="patch">The patch.</param>
-    /// <param name="changed">The fields of items that differ between <c>from</c> and <c>to</c>, in the order of their arrival.</param>
-    /// <param name="writes">Takes what is to be written.</param>
+    /// <summary>Plans the patch and adds the resulting writes to <paramref name="writes"/>.</summary>
+    /// <param name="record">The record that stores the map.</param>
+    /// <param name="patch">The versions to patch between.</param>
+    /// <param name="changed">The item fields that differ between <c>from</c> and <c>to</c>, in the order of their arrival.</param>
+    /// <param name="writes">Receives the field writes and removals.</param>
     public ItemPatch(ReplicatedRecord record, Patch patch, IReadOnlyList<string> changed, FieldWrites writes)
     {
         (_record, _patch) = (record, patch);
@@ -23,14 +29,16 @@ internal sealed class ItemPatch
         _written = changed.Union(later, StringComparer.Ordinal).Select(ItemLayout.Of).Where(field => field.Property.Length > 0)
             .ToLookup(field => field.Key, field => field.Property, StringComparer.Ordinal);
         string[] keys = [.. changed.Select(field => ItemLayout.Of(field).Key!).Distinct(StringComparer.Ordinal)];
-        // One version after the other: items that were added together are in one payload, which is then read once.
+        // Read one version at a time. Items that were added together share a payload, which is then read only once.
         Item?[] from = Read(_from), to = Read(_to), now = Read(_now);
         for (int i = 0; i < keys.Length; i++) _isThere[keys[i]] = Plan(from[i], to[i], now[i], writes);
 
         Item?[] Read(Sight sight) => [.. keys.Select(key => ItemIn(sight, key))];
     }
 
-    /// <summary>Whether a field is one of an item. In a plain record names can have slashes, too.</summary>
+    /// <summary>
+    /// Returns true if the field belongs to a map item. The name is not enough, because the fields of a plain record can contain slashes too.
+    /// </summary>
     public static bool IsOfItem(ReplicatedRecord record, DagVersion at, string field)
     {
         if (ItemLayout.Of(field) is not ({ } key, var property)) return false;
@@ -40,10 +48,10 @@ internal sealed class ItemPatch
         bool Fits(Literal? added) => added is not null && (property.Length == 0 || ItemLayout.Itself(added).Equals(Literal.Boolean.True));
     }
 
-    /// <summary>Whether an item is there after the patch.</summary>
+    /// <summary>Returns true if the item exists after the patch.</summary>
     public bool IsThere(string key) => _isThere.TryGetValue(key, out bool isThere) ? isThere : ItemIn(_now, key) is not null;
 
-    /// <summary>Whether an item stays although an entry that is undone has added it.</summary>
+    /// <summary>Returns true if the item still exists after the patch, although an undone entry added it.</summary>
     public bool IsKept(string key)
     {
         var log = _record.Scope.Log;
@@ -56,7 +64,7 @@ internal sealed class ItemPatch
         public Literal Itself => ItemLayout.Itself(Added);
     }
 
-    // Answers whether the item is there afterwards.
+    // Plans the writes for one item, and returns true if the item exists afterwards.
     private bool Plan(Item? from, Item? to, Item? now, FieldWrites writes)
     {
         if (from is not null && to is not null && !from.Added.Equals(to.Added) && IsSpared(from, "")) to = to with { Added = from.Added };
@@ -87,7 +95,8 @@ internal sealed class ItemPatch
         return true;
     }
 
-    // Null where somebody has written the property since. Additions to a count are no such writes: they go on top of the old number.
+    // Returns the value to write for a property, or null if the property was overwritten since.
+    // Later additions do not block the undo: they are added to the old number.
     private Literal? Patched(Item from, Item to, Item now, string name)
     {
         var (was, wanted, shown) = (ValueOf(from, name), ValueOf(to, name), ValueOf(now, name));
@@ -99,14 +108,17 @@ internal sealed class ItemPatch
         return ItemNumber.TryRead(wanted, out decimal old) && ItemNumber.Fits(old + sum - count) ? ItemNumber.ToLiteral(old + sum - count) : null;
     }
 
-    // A restore writes a count: two people who restore one version while they are apart have its number, and not twice the difference.
+    // Returns true if all undone writes of the property are additions.
+    // Always false for a restore, which writes the absolute number: if two people restore the same version offline, the difference must not
+    // be applied twice.
     private bool IsOnlyAddedTo(string key, string name)
     {
         string field = ItemLayout.Field(key, name);
         return UndoneIn(field) is [_, ..] undone && undone.All(entry => _record.AdditionIn(entry, field) is not null);
     }
 
-    // Adds the opposite, whatever others have added since. An addition that an undone count had seen goes or stays with that count.
+    // Undoes additions by adding the opposite amount, regardless of later additions by others.
+    // An addition that an undone absolute write had seen is handled together with that write.
     private void TakeBackAdditions(Item now, string[] counted, FieldWrites writes)
     {
         foreach (string name in _written[now.Key].Except(counted, StringComparer.Ordinal))
@@ -122,22 +134,22 @@ internal sealed class ItemPatch
         }
     }
 
-    // The writes of a number that are undone; none for a restore, and for a field to which nobody has added.
+    // Returns the undone writes of a counter field. Returns none for a restore, or if the field never had an addition.
     private int[] UndoneIn(string field) => _patch.IsRestore || !_record.HasAmounts(field) ? [] : [.. Undone[field]];
 
     private ILookup<string, int> Undone => field ??= _patch.Changed(_record.Scope, _record.Authority, ReplicatedRecord.FieldKey)
         .SelectMany(entry => _record.FieldsOf([entry]).Select(name => (Field: name, Entry: entry)))
         .ToLookup(write => write.Field, write => write.Entry, StringComparer.Ordinal);
 
-    // In the field of the item itself, a removal is never the one that is shown.
+    // Returns true if the winning write of the property is not undone and must stay. In the item's own field, a removal never wins.
     private bool IsSpared(Item from, string name) =>
         _patch.Spares(_record.CandidatesIn(_from, ItemLayout.Field(from.Key, name)).LastOrDefault(write => name.Length > 0 || write.Value is not null));
 
-    // The fields of properties outlive an item, and may have been written since.
+    // Writes the item and its differing properties. Property fields outlive a removed item, and may have been written since.
     private void WriteWhole(Item item, FieldWrites writes) =>
         writes.Set([.. PropertiesOf(item, Differing(item, item with { Sight = _now })), (ItemLayout.Field(item.Key, ""), item.Added)]);
 
-    // With the field of the item itself, as every change: a concurrent removal does not win.
+    // Like every change, this also writes the item's own field, so that the change wins over a concurrent removal.
     private static void Write(Item now, List<(string Name, Literal Value)> properties, FieldWrites writes)
     {
         if (properties.Count == 0) return;

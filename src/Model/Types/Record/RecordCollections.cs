@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>State of a record: its fields, and the collections of the nested objects that they hold.</summary>
+/// <summary>Snapshot contents of a record: its fields, and the collections of the nested objects in those fields.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal sealed class RecordCollections
 {
@@ -23,7 +23,7 @@ internal sealed class RecordCollections
         IEnumerable<StateCollection> OfChild(ContentHash id) => record.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
 
-    /// <summary>Those that may differ from an earlier version's.</summary>
+    /// <summary>Returns the collections that may have changed since the version <paramref name="before"/>.</summary>
     public static IEnumerable<StateCollection> Since(ReplicatedRecord record, DagVersion before, DagVersion at)
     {
         RecordCollections now = new(record, at), then = new(record, before);
@@ -47,7 +47,7 @@ internal sealed class RecordCollections
         {
             if (_view.Entries(field) is { Count: > 0 } entries && CollectionItems.IsKey(field)) fields.Add((entries[0], entries.Count == 1, field));
         }
-        // As they were stored: in any other order, each payload costs as much to read as its neighbours together.
+        // Read payloads in storage order. In any other order, each payload costs as much to read as all its stored neighbours together.
         fields.Sort(static (one, other) => one.Entry.CompareTo(other.Entry));
         return fields.Select(field => field.IsOnly ? Undisputed(field.Entry, field.Name) : ItemOf(field.Name)).OfType<StateItem>();
 
@@ -59,7 +59,7 @@ internal sealed class RecordCollections
     private IEnumerable<string> TouchedFields(DagVersion before) =>
         Touched(before, ReplicatedRecord.FieldKey).Select(tag => tag.Value).Distinct().Where(CollectionItems.IsKey);
 
-    // Those that were changed, and those that a field may hold from now on or no more.
+    // Returns the nested objects that were edited, and every nested object that a changed field ever held.
     private ContentHash[] TouchedChildren(DagVersion before)
     {
         if (!_record.Holdings.Children.Any()) return [];
@@ -73,7 +73,7 @@ internal sealed class RecordCollections
 
     private bool Holds(ContentHash child) => _record.Holdings.Of(child).Any(by => EntriesOf(by.Field).Contains(by.Entry));
 
-    // A thousand who wrote a field side by side would each have all of them looked for.
+    // Caches a field's latest writes. Otherwise 1000 concurrent writes of one field would each repeat the search for all 1000.
     private HashSet<int> EntriesOf(string field)
     {
         if (_entries.TryGetValue(field, out var known)) return known;

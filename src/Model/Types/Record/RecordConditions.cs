@@ -3,11 +3,17 @@ using CandidatesOf = System.Func<string, System.Collections.Generic.IReadOnlyLis
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Conditions on the fields of a record. Each asks all candidates of a field: whichever of them is settled on, the condition has held.</summary>
+/// <summary>
+/// Transaction conditions on the fields of a record.
+/// A condition must hold for all concurrent writes of a field, so that it stays true however their conflict is resolved.
+/// </summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 internal static class RecordConditions
 {
-    /// <summary>The condition of a kind on a record that is looked at by asking for the candidates of a field; null if there is none.</summary>
+    /// <summary>
+    /// Returns the condition of the given kind, or null if the kind is unknown or the argument is invalid.
+    /// The condition reads the record through a function that returns a field's concurrent writes.
+    /// </summary>
     public static ConditionRule<CandidatesOf>? Of(string kind, Literal argument) => (kind, argument) switch
     {
         ("equals", Literal.Map { Count: > 0 and <= RecordPayloads.FieldsMax } fields) => AllEqual(fields),
@@ -18,7 +24,7 @@ internal static class RecordConditions
         _ => null,
     };
 
-    // Seen is the first field that differs, or all of them.
+    // The condition reports the first field that differs, or all fields if none differs.
     private static ConditionRule<CandidatesOf>? AllEqual(Literal.Map fields)
     {
         KeyValuePair<string, Literal>[] wanted = fields.Entries.ToArray();
@@ -49,7 +55,7 @@ internal static class RecordConditions
 
     private static bool HoldsSomething(ConflictCandidate candidate) => candidate is { Value: not null } or { Child: not null };
 
-    // Whether an operation writes or removes a field: an add and a keep name one, a set and a remove several.
+    // Returns true if the operation writes or removes the field. Add and keep name one field, while set and remove name several.
     private static bool Writes(Literal.Map operation, string field) => operation.Text("field") == field || operation["fields"] switch
     {
         Literal.Map written => written.Has(field),

@@ -2,15 +2,19 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Patch of a record: a field is written if it still shows what <c>from</c> does. Then the objects are patched that fields hold.</summary>
-/// <remarks>An object that goes keeps its contents, so it comes back with them.</remarks>
+/// <summary>
+/// Undo and restore for a record. A field is written only if it still has its value from the patch's <c>from</c> version.
+/// The nested objects in the fields are then patched too.
+/// </summary>
+/// <remarks>A removed nested object retains its contents, so restoring the object also restores them.</remarks>
 internal sealed class RecordPatch
 {
     private readonly ReplicatedRecord _record;
     private readonly Patch _patch;
     private readonly Sight _from, _to, _now;
     private readonly FieldWrites _writes = new();
-    private readonly Dictionary<string, ContentHash?> _holds = new(StringComparer.Ordinal);   // of the fields that are written
+    // For each field that the patch writes, the nested object that it will hold, or null for none.
+    private readonly Dictionary<string, ContentHash?> _holds = new(StringComparer.Ordinal);
 
     private RecordPatch(ReplicatedRecord record, Patch patch)
     {
@@ -32,7 +36,8 @@ internal sealed class RecordPatch
             .SelectMany(about => Within(about.Key, about, items))
             .ToLookup(update => ((Literal.Map)update["updatePayload"]!).Text("action") == "delete");
         var keeps = _holds.Where(each => each.Value is not null).Select(each => RecordPayloads.Keep(each.Key, each.Value!.Value));
-        // An item of a typed list is never without its place: a peer that has only some of these entries would show it at the end.
+        // Order the operations so that an item of a typed list always has a position: list inserts first, list deletes last.
+        // Otherwise a peer with only some of these entries would show the item at the end.
         return [.. nested[false], .. keeps, .. _writes.Operations(), .. nested[true]];
     }
 
@@ -46,7 +51,8 @@ internal sealed class RecordPatch
         else if (wanted?.Child is null) _writes.Remove(field);
     }
 
-    // Whether an object has to stay in its field: others have written into it, or it is the order of a typed list, which all its items share.
+    // Returns true if a nested object must stay in its field: either it has edits that are not undone, or it holds the order that all items
+    // of a typed list share.
     private bool IsNeeded(ContentHash id, ContentHash heldBy, bool isReplaced)
     {
         var (log, child) = (_record.Scope.Log, _record.Nested(id)!);
@@ -69,7 +75,8 @@ internal sealed class RecordPatch
         static bool IsKey(Literal key, Func<string, bool> which) => key is Literal.String text && which(text.Value);
     }
 
-    // After the patch. Mostly it is in the field that it was made in: the others take a look at all entries.
+    // Returns true if a field holds the nested object after the patch.
+    // The field in which the object was created is checked first, because finding other fields needs a scan of all entries.
     private bool IsHeld(ContentHash id)
     {
         return Holds(AddOf(id).Text("field")!) || _record.Holdings.Of(id).Any(holding => Holds(holding.Field));

@@ -1,20 +1,20 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Payloads of a record.</summary>
+/// <summary>Builds the payloads that create and change a record.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public static class RecordPayloads
 {
-    /// <summary>Longest name of a field, in UTF-16 units; names have at least one.</summary>
+    /// <summary>The maximum length of a field name, in UTF-16 code units. A name cannot be empty.</summary>
     public const int NameUnitsMax = 128;
 
-    /// <summary>Most fields that one operation writes or removes.</summary>
+    /// <summary>The maximum number of fields that one operation writes or removes.</summary>
     public const int FieldsMax = 64;
 
-    /// <summary>A new record.</summary>
-    /// <param name="seed">Any text of at most 1024 units.</param>
-    /// <param name="initial">The fields that it begins with.</param>
-    /// <param name="schema">What its fields may hold; null for anything.</param>
-    /// <param name="isOpen">Whether fields that the schema does not name are allowed.</param>
+    /// <summary>Returns the payload that creates a record.</summary>
+    /// <param name="seed">Any text of at most 1024 UTF-16 code units. It gives otherwise equal records different ids.</param>
+    /// <param name="initial">The initial fields.</param>
+    /// <param name="schema">The rule for each field, or null to allow any fields and values.</param>
+    /// <param name="isOpen">True to allow fields that the schema does not name.</param>
     public static Literal.Map Create(string seed, Literal.Map? initial = null, IReadOnlyDictionary<string, FieldRule>? schema = null, bool isOpen = false)
     {
         var create = NativeCreate.Of(RecordType.Id, seed).WithIf("initial", initial);
@@ -24,27 +24,30 @@ public static class RecordPayloads
         return create.With("schema", isOpen ? written.With("open", true) : written);
     }
 
-    /// <summary>Writes fields, all by one operation.</summary>
+    /// <summary>Returns one operation that writes all the given fields.</summary>
     public static Literal.Map Set(params ReadOnlySpan<(string Name, Literal Value)> fields) =>
         Literal.Map.Of(("action", "set"), ("fields", Literal.Map.Of(fields)));
 
-    /// <summary>Removes fields.</summary>
+    /// <summary>Returns the operation that removes the given fields.</summary>
     public static Literal.Map Remove(params ReadOnlySpan<string> fields) =>
         Literal.Map.Of(("action", "remove"), ("fields", new Literal.Array([.. fields.ToArray().Select(f => (Literal)f)])));
 
-    /// <summary>Makes a nested object, which a field holds from then on; its id is the entry's hash.</summary>
+    /// <summary>Returns the operation that creates a nested object and assigns it to a field. The object's id is the hash of the resulting entry.</summary>
     public static Literal.Map Add(string field, Literal.Map element) =>
         Literal.Map.Of(("action", "add"), ("field", field), ("element", element));
 
-    /// <summary>Lets a field hold a nested object that was made before.</summary>
+    /// <summary>Returns the operation that assigns an existing nested object to a field.</summary>
     public static Literal.Map Keep(string field, ContentHash child) =>
         Literal.Map.Of(("action", "keep"), ("field", field), ("elementHash", child.ToString()));
 
-    /// <summary>An operation on a nested object.</summary>
+    /// <summary>Returns the record operation that applies <paramref name="operation"/> to a nested object.</summary>
     public static Literal.Map Update(ContentHash child, Literal.Map operation) =>
         Literal.Map.Of(("action", "update"), ("elementHash", child.ToString()), ("updatePayload", operation));
 
-    /// <summary>Why an operation, free of nonce, author and signature, is no <c>set</c> of a record with a schema; null if it is one.</summary>
+    /// <summary>
+    /// Returns the reason why a <c>set</c> operation is malformed or violates the schema, or null if it is valid.
+    /// The operation must have no nonce, author or signature.
+    /// </summary>
     internal static Reject? CheckSet(Literal.Map operation, RecordSchema? schema)
     {
         if (!SetFormat.Accepts(operation) || operation["fields"] is not Literal.Map { Count: > 0 } fields)
@@ -56,7 +59,10 @@ public static class RecordPayloads
         return null;
     }
 
-    /// <summary>Why an operation, free of nonce, author and signature, is no <c>remove</c> of a record with a schema; null if it is one.</summary>
+    /// <summary>
+    /// Returns the reason why a <c>remove</c> operation is malformed or violates the schema, or null if it is valid.
+    /// The operation must have no nonce, author or signature.
+    /// </summary>
     internal static Reject? CheckRemove(Literal.Map operation, RecordSchema? schema)
     {
         string[] fields = RemoveFormat.Accepts(operation) ? FieldsOf(operation) : [];
@@ -69,7 +75,7 @@ public static class RecordPayloads
         return null;
     }
 
-    /// <summary>The fields that a <c>set</c> writes or a <c>remove</c> removes.</summary>
+    /// <summary>Returns the names of the fields that a <c>set</c> operation writes or a <c>remove</c> operation removes.</summary>
     internal static string[] FieldsOf(Literal.Map operation) => operation["fields"] switch
     {
         Literal.Map map => [.. map.Entries.ToArray().Select(e => e.Key)],

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Schema of a record. Judged field by field, so valid operations never make an invalid record together.</summary>
+/// <summary>The schema of a record. Each field is validated on its own, so merging valid operations never produces an invalid record.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class RecordSchema
 {
@@ -13,21 +13,21 @@ public sealed class RecordSchema
         foreach (var (name, rule) in ((Literal.Map)payload["fields"]!).Entries) _fields.Add(name, FieldRule.Read((Literal.Map)rule));
     }
 
-    /// <summary>The schema as the create payload has it.</summary>
+    /// <summary>The schema in the JSON form of the create payload.</summary>
     public Literal.Map Payload { get; }
 
-    /// <summary>Whether fields that the schema does not name are allowed.</summary>
+    /// <summary>True if fields that the schema does not name are allowed.</summary>
     public bool IsOpen { get; }
 
-    /// <summary>The fields that the schema names.</summary>
+    /// <summary>The rules of the fields, by field name.</summary>
     public IReadOnlyDictionary<string, FieldRule> Fields => _fields;
 
-    /// <summary>Reads the <c>schema</c> of a create payload; null if it is not well formed.</summary>
+    /// <summary>Reads the <c>schema</c> of a create payload. Returns null if it is malformed.</summary>
     public static RecordSchema? TryRead(Literal literal) =>
         Format.Accepts(literal) && ((Literal.Map)((Literal.Map)literal)["fields"]!).Entries.ToArray().All(e => FieldRule.IsValid(e.Key, (Literal.Map)e.Value))
             ? new((Literal.Map)literal) : null;
 
-    /// <summary>Whether a literal is a schema, as a check that names the limits.</summary>
+    /// <summary>Tests whether a value is a valid schema. Error messages can ask this check which limit was exceeded.</summary>
     internal static readonly Func<Literal, bool> Check = new Bound().Accepts;
 
     private sealed class Bound : PayloadBound
@@ -37,25 +37,25 @@ public sealed class RecordSchema
         public override string? LimitOf(Literal literal) => Format.LimitOf(literal);
     }
 
-    /// <summary>Why a field may not hold a value; null if it may.</summary>
+    /// <summary>Returns the reason why the field cannot hold the value, or null if it can.</summary>
     internal string? CheckValue(string field, Literal value)
     {
         if (!_fields.TryGetValue(field, out var rule)) return IsOpen ? null : $"the schema has no field '{Reject.Excerpt(field)}'";
         return rule.Accepts(value) ? null : $"the value is not what the schema says of field '{Reject.Excerpt(field)}'";
     }
 
-    /// <summary>Why a field may not hold a nested object of a type; null if it may.</summary>
+    /// <summary>Returns the reason why the field cannot hold a nested object of the given type, or null if it can.</summary>
     internal string? CheckObject(string field, string typeId)
     {
         if (!_fields.TryGetValue(field, out var rule)) return IsOpen ? null : $"the schema has no field '{Reject.Excerpt(field)}'";
         return rule.Type == "object" && rule.ContentType == typeId ? null : $"the schema has no such object in field '{Reject.Excerpt(field)}'";
     }
 
-    /// <summary>Why a field may not be removed; null if it may.</summary>
+    /// <summary>Returns the reason why the field cannot be removed, or null if it can.</summary>
     internal string? CheckRemove(string field) =>
         _fields.TryGetValue(field, out var rule) && rule.IsRequired ? $"field '{Reject.Excerpt(field)}' is required" : null;
 
-    /// <summary>The required field that is missing among those given; null if none is.</summary>
+    /// <summary>Returns the name of a required field that the initial fields lack, or null if none is missing.</summary>
     internal string? MissingIn(Literal.Map? initial)
     {
         foreach (var (name, rule) in _fields)
@@ -65,7 +65,7 @@ public sealed class RecordSchema
         return null;
     }
 
-    /// <summary>Most fields that a schema can name, and a record can begin with.</summary>
+    /// <summary>The maximum number of fields in a schema, and of initial fields in a record.</summary>
     public const int FieldsMax = 256;
 
     private static readonly PayloadFormat Format = new(

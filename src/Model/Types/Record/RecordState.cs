@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>A record of values in a space.</summary>
+/// <summary>Immutable state of a record inside a space, where transactions change it. Such a record has no nested objects.</summary>
 [EditorBrowsable(Never)] public sealed class RecordState : MemberState
 {
     private readonly RecordSchema? _schema;
@@ -12,17 +12,19 @@ namespace Hhs.Model.Types.Record;
 
     internal RecordState(RecordSchema? schema, ImmutableSortedDictionary<string, CandidateList> fields) => (_schema, _fields) = (schema, fields);
 
-    /// <summary>The fields that hold something, in ordinal order.</summary>
+    /// <summary>Returns the names of the fields that have a value, in ordinal order.</summary>
     public IEnumerable<string> Fields() => Held().Select(field => field.Key);
 
-    /// <summary>The same with their candidates.</summary>
+    /// <summary>Returns the fields that have a value, each with its concurrent writes.</summary>
     internal IEnumerable<KeyValuePair<string, IReadOnlyList<ConflictCandidate>>> Held() =>
         _fields.Select(field => KeyValuePair.Create(field.Key, field.Value.Candidates)).Where(field => ConflictWinner.Among(field.Value)?.Value is not null);
 
-    /// <summary>The literal that a field holds; null if it holds none.</summary>
+    /// <summary>Returns the value of a field, or null if it has none.</summary>
     public Literal? Value(string field) => ConflictWinner.Among(Candidates(field))?.Value;
 
-    /// <summary>The writes and removals of a field that no other supersedes, in ascending order of their ids; the last one wins.</summary>
+    /// <summary>
+    /// Returns the writes and removals of a field that no later write has replaced, in ascending order of their ids. The last candidate is the winner.
+    /// </summary>
     public IReadOnlyList<ConflictCandidate> Candidates(string field) => _fields.GetValueOrDefault(field, CandidateList.Empty).Candidates;
 
     /// <inheritdoc/>

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>The record, <c>hhs-actors/record_v1</c>.</summary>
+/// <summary>The record data type, <c>hhs-actors/record_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class RecordType() : NativeType(RecordType.Id, ["set", "remove", "add", "keep", "update"],
     ("initial", false, Fields(RecordSchema.FieldsMax)),

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>A record at a version, as judged from a later one.</summary>
+/// <summary>The fields of a record at one version. The permissions known at that or a later version decide which changes are ignored.</summary>
 public sealed class RecordView
 {
     private readonly ReplicatedRecord _record;
@@ -11,53 +11,55 @@ public sealed class RecordView
 
     private RecordView(RecordView later, DagVersion at) => (_record, _at, _counts) = (later._record, at, later._counts);
 
-    /// <summary>The fields that hold something, in ordinal order.</summary>
+    /// <summary>Returns the names of the fields that hold a value or a nested object, in ordinal order.</summary>
     public IReadOnlyList<string> Fields() =>
         [.. _record.FieldsEver.Where(field => Winner(field) is { Value: not null } or { Child: not null }).Order(StringComparer.Ordinal)];
 
-    /// <summary>The literal that a field holds; null if it holds none. Of a number in an item it is the sum of all additions.</summary>
+    /// <summary>Returns the value of a field, or null if it has none. For a counter in a map item, the value includes all additions.</summary>
     public Literal? Value(string field) => Winner(field)?.Value;
 
-    /// <summary>The nested object that a field holds; null if it holds none.</summary>
+    /// <summary>Returns the nested object in a field, or null if the field holds none.</summary>
     public ReplicatedObject? Child(string field) =>
         Winner(field)?.Child is not { } id ? null
         : _record.Scope.Held is { } held ? throw held.Missing($"the nested object in '{field}'")
         : _record.TryGetChild(id, out var child) ? child : null;
 
-    /// <summary>The writes and removals of a field that no other supersedes, in ascending order of the hashes; the last one wins.</summary>
+    /// <summary>
+    /// Returns the writes and removals of a field that no later write has replaced, in ascending order of their hashes. The last candidate is the winner.
+    /// </summary>
     public IReadOnlyList<ConflictCandidate> Candidates(string field) =>
         ObjectScope.ReadEach(Entries(field), entry => _record.CandidateOf(entry, field));
 
-    /// <summary>The candidates of a field as readers are shown them: see <see cref="ItemNumbers"/>.</summary>
+    /// <summary>Returns the candidates of a field as readers see them, with counter additions summed. See <see cref="ItemNumbers"/>.</summary>
     internal IReadOnlyList<ConflictCandidate> Summed(string field)
     {
         var last = Entries(field);
         return Numbers.Candidates(field, last) ?? ObjectScope.ReadEach(last, entry => _record.CandidateOf(entry, field));
     }
 
-    /// <summary>The conflict in a field; null if it has none, or is of an item that was removed.</summary>
+    /// <summary>Returns the conflict in a field, or null if there is no conflict or the field belongs to a removed item.</summary>
     internal Conflict? ConflictIn(string field) => Entries(field).Count > 1 && !IsOfRemovedItem(field) ? ConflictAmong(field, Summed(field)) : null;
 
-    /// <summary>The same for a caller that has <see cref="Summed"/> already.</summary>
+    /// <summary>Returns the conflict among the candidates that <see cref="Summed"/> returned, or null if there is none.</summary>
     internal Conflict? ConflictAmong(string field, IReadOnlyList<ConflictCandidate> candidates)
     {
         if (Conflict.IsAmong(candidates)) return new(field, candidates);
         return EqualNumbers.HideAChange(_record, this, field, candidates) ? new(field, candidates) { Hint = EqualNumbers.Hint } : null;
     }
 
-    /// <summary>The value that a field had before it was removed; null if it had none, or a part lacks that write.</summary>
+    /// <summary>Returns the value that a field had before it was removed. Returns null if it had none, or if a partial copy lacks that write.</summary>
     internal Literal? LastValue(string field) => _record.Scope.Log
         .Cover(_at, TagFilter.Of(_record.FieldTag(field)), entry => _counts?.Invoke(entry) != false && _record.CandidateOf(entry, field).Value is not null)
         .Select(entry => _record.CandidateOf(entry, field).Value).LastOrDefault();
 
-    /// <summary>The record at an earlier version, judged as in this view.</summary>
+    /// <summary>Returns the record at an earlier version, ignoring the same entries as this view.</summary>
     internal RecordView Earlier(DagVersion at) => new(this, at);
 
     internal bool IsPart => _record.Scope.Held is not null;
 
     internal ItemNumbers Numbers => field ??= new(_record, _at, _counts);
 
-    /// <summary>Fields that were written once, with their <see cref="Entries"/>, in the order of their arrival. A part tells none.</summary>
+    /// <summary>The fields that were written only once, each with the entry that wrote it, in the order of their arrival. Empty for a partial copy.</summary>
     internal IEnumerable<(string Field, int Entry)> WrittenOnce => IsPart ? [] : _record.Scope.Log.LoneTags(_record.FieldTag("").Key, _at, _counts);
 
     internal IReadOnlyList<int> Entries(string field)
@@ -67,7 +69,7 @@ public sealed class RecordView
         return _record.Scope.Log.Cover(_at, TagFilter.Of(tag), _counts);
     }
 
-    // A removed item's properties stay, for an edit that brings it back. Until then nobody sees them.
+    // A removed item's properties stay stored, in case an edit brings the item back. Until then they are hidden.
     private bool IsOfRemovedItem(string field)
     {
         if (ItemLayout.Of(field).Key is not { } key) return false;
@@ -83,10 +85,10 @@ public sealed class RecordView
     }
 }
 
-/// <summary>Difference of a record between two versions.</summary>
-/// <param name="Fields">The fields whose candidates differ, in ordinal order.</param>
-/// <param name="Children">What changed in nested objects, by their ids.</param>
-/// <param name="RevisionBound">A version below which nothing can have changed.</param>
+/// <summary>The difference of a record between two versions.</summary>
+/// <param name="Fields">The names of the fields whose latest writes differ, in ordinal order.</param>
+/// <param name="Children">The changes in nested objects, by object id.</param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 public sealed record RecordDelta(
     IReadOnlyList<string> Fields, IReadOnlyDictionary<ContentHash, ObjectDelta> Children, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {

@@ -6,8 +6,33 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>One replicated record: named fields, each a register of its own, which may hold nested objects.</summary>
-/// <remarks>Memory and listing grow with every field that was ever written. Source: docs/protocol/types.md.</remarks>
+/// <summary>A replicated record: named fields that each hold a value or a nested object. Maps and typed lists are stored as records too.</summary>
+/// <remarks>
+/// <para>
+/// Each field is a multi-value register. A write replaces the writes that its author had seen. Concurrent writes all
+/// remain as candidates, and the candidate with the highest entry hash is the winner.
+/// </para>
+/// <para>
+/// Inputs: the operations <c>set</c>, <c>remove</c>, <c>add</c>, <c>keep</c> and <c>update</c>, which
+/// <see cref="RecordPayloads"/> builds. The record validates each operation against its format and the
+/// <see cref="Schema"/>, and returns the tags under which the log indexes the entry.
+/// </para>
+/// <para>
+/// Outputs: a <see cref="RecordView"/> of any version, a <see cref="RecordDelta"/> between two versions, and conflicts.
+/// The record has no table of current values: a view finds a field's latest writes in the log's tag index.
+/// </para>
+/// <para>Threading: the class is not thread-safe, even for reads, which fill caches. Use it on the thread that appends to its log.</para>
+/// <para>
+/// Invariants: a nested object shares the record's log, and its id is the hash of the <c>add</c> entry that created it.
+/// A <c>keep</c> or <c>update</c> must have that entry in its history. A partial copy contains no nested objects.
+/// Memory use and the time to list fields grow with every field that was ever written.
+/// </para>
+/// <para>
+/// Neighbours: <see cref="GuardedObject"/> checks signatures and permissions. <c>ItemLayout</c> maps items to fields,
+/// <c>ItemNumbers</c> sums their counters, <c>RecordPatch</c> implements undo, and <c>RecordCollections</c> supplies
+/// snapshots. Source: docs/protocol/types.md.
+/// </para>
+/// </remarks>
 public sealed class ReplicatedRecord : GuardedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];
@@ -24,13 +49,16 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     /// <inheritdoc/>
     public override string TypeId => RecordType.Id;
 
-    /// <summary>What the fields may hold; null for anything.</summary>
+    /// <summary>The rules for the record's fields, or null if any fields and values are allowed.</summary>
     public RecordSchema? Schema { get; }
 
-    /// <summary>The record at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the record's fields at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public RecordView View(DagVersion at, DagVersion from) => new(this, at, from);
 
-    /// <summary>The record at a version, as known at that version.</summary>
+    /// <summary>Returns the record's fields at a version, under the permissions known at that version.</summary>
     public RecordView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>
@@ -47,7 +75,9 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     }
 
     /// <inheritdoc/>
-    /// <remarks>One for each field whose candidates disagree, by name; then those of the nested objects that fields hold.</remarks>
+    /// <remarks>
+    /// Returns one conflict for each field whose concurrent writes disagree, sorted by field name. The conflicts of the nested objects in the fields follow.
+    /// </remarks>
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from)
     {
         var view = View(at, from);
@@ -78,7 +108,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         return RecordPayloads.Remove(conflict.Subject);
     }
 
-    /// <summary>The nested object with an id, if an entry of this record made it.</summary>
+    /// <summary>Gets the nested object with the given id. Returns false if no entry of this record created it.</summary>
     public bool TryGetChild(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child)
     {
         if (_children.TryGetValue(id, out child)) return true;
@@ -153,22 +183,25 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         }
     }
 
-    /// <summary>Every field that was ever written, in the order of their arrival.</summary>
-    /// <remarks>Those that one entry wrote stand together, and its payload is read once.</remarks>
+    /// <summary>The names of all fields that were ever written, in the order of their arrival.</summary>
+    /// <remarks>Fields that one entry wrote are adjacent, so reading them in this order loads that entry's payload only once.</remarks>
     internal IEnumerable<string> FieldsEver => Scope.TagsWithKey(FieldKey).Select(tag => tag.Value);
 
-    /// <summary>Which entries made a field hold a nested object.</summary>
+    /// <summary>The index of the entries that assigned a nested object to a field.</summary>
     internal Holdings Holdings => field ??= new(this);
 
     internal Tag FieldTag(string field) => Scope.Tag(FieldKey, field);
 
-    /// <summary>The fields that entries write, each once.</summary>
+    /// <summary>Returns the distinct names of the fields that the given entries write.</summary>
     internal IEnumerable<string> FieldsOf(IEnumerable<int> entries) =>
         entries.SelectMany(entry => Scope.TagsOf(entry, FieldKey))
             .Select(tag => tag.Value)
             .Distinct(StringComparer.Ordinal);
 
-    /// <summary>The fields of a delta, without a look into nested objects. They are in the order of their arrival, as <see cref="FieldsEver"/> are.</summary>
+    /// <summary>
+    /// Returns the fields that differ between two versions, without comparing nested objects.
+    /// The fields are in the order of their arrival, like <see cref="FieldsEver"/>.
+    /// </summary>
     internal IReadOnlyList<string> FieldsBetween(DagVersion start, DagVersion end) =>
         [.. Changed(Written(FieldKey, RevisionBoundOf(start, end), start, end).Distinct(), start, end)];
 
@@ -194,24 +227,24 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         };
     }
 
-    /// <summary>Sums of many additions by their fields, each with the version at which it was last read.</summary>
+    /// <summary>Cache of counter sums that needed many additions, by field name. Each sum has the version at which it was last read.</summary>
     internal Dictionary<string, (DagVersion At, ItemNumbers.Sum[] Sums)> LongSums => field ??= new(StringComparer.Ordinal);
 
-    /// <summary>Whether a field holds the amounts of a property, and nothing that readers are shown.</summary>
-    /// <remarks>A key can have slashes, and a property can be called "+". So the name alone does not tell.</remarks>
+    /// <summary>Returns true if the field only stores the amounts added to an item's property, and is therefore hidden from readers.</summary>
+    /// <remarks>The name alone is not enough, because a key can contain slashes and a property can be named "+".</remarks>
     internal bool IsAmount(string field) =>
         ItemAddition.PropertyFieldOf(field) is { } of
         && WasWritten(of)
         && WasWritten(ItemLayout.Field(ItemLayout.Of(of).Key!, ""))
         && !WasWritten(ItemLayout.Field(of, ""));
 
-    /// <summary>Whether anybody may ever have added to a field.</summary>
+    /// <summary>Returns true if any entry in the log may have added an amount to the field.</summary>
     internal bool HasAmounts(string field) => WasWritten(ItemAddition.FieldOf(field));
 
-    /// <summary>Whether any entry writes or removes a field.</summary>
+    /// <summary>Returns true if any entry in the log writes or removes the field.</summary>
     internal bool WasWritten(string field) => Scope.Log.TryFind(TagFilter.Of(FieldTag(field)), out _);
 
-    /// <summary>The addition that an entry makes to a field; null if it makes none.</summary>
+    /// <summary>Returns the counter addition that an entry makes to a field, or null if it makes none.</summary>
     internal ItemAddition? AdditionIn(int entry, string field)
     {
         if (PayloadOf(entry)["fields"] is not Literal.Map fields) return null;
@@ -230,7 +263,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     private sealed record ReadPayload(int Entry, Literal.Map Payload);
 
-    // Fields that stand together were mostly written together, and reading what was written costs the most.
+    // Caches the last payload. Adjacent fields were usually written by the same entry, and loading a payload is the most expensive step of a read.
     private Literal.Map PayloadOf(int entry)
     {
         if (_read?.Entry != entry) _read = new(entry, Scope.PayloadOf(entry));
@@ -244,7 +277,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
         bool HasOtherWrites(string field) => !before.Entries(field).SequenceEqual(after.Entries(field));
 
-        // An addition below the last ones can have become void.
+        // The sum can change although the latest writes are the same, because an earlier addition may now be ignored.
         bool HasOtherSum(string field) => HasAmounts(field) && !before.Summed(field).SequenceEqual(after.Summed(field));
     }
 
@@ -292,10 +325,12 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         return child.Check(operation["updatePayload"]!, at);
     }
 
-    // Nested objects are not in a part: who has them judges what is done to them, and the next state has it.
+    // A partial copy has no nested objects, so it cannot validate operations on them and leaves them pending.
+    // Full copies validate them, and the next snapshot includes the result.
     private Verdict.Waiting UnknownHere => new(Dependency.OnEntry(Id));
 
-    // What a field can go on holding is in the history, and may be in it.
+    // Returns true if the nested object is already a candidate of the field.
+    // That proves to a partial copy that the object is in the history and is allowed in the field.
     private bool IsHeldBy(Literal.Map keep, DagVersion at)
     {
         string field = keep.Text("field")!;

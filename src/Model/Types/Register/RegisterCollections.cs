@@ -3,7 +3,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Register;
 
-/// <summary>State of a register: its candidates.</summary>
+/// <summary>Snapshot contents of a register: its latest concurrent writes.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class RegisterCollections
 {

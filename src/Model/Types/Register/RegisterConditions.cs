@@ -2,11 +2,13 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Register;
 
-/// <summary>Conditions on a register. Each asks all candidates: whichever of them is settled on, the condition has held.</summary>
-/// <remarks>All three see the candidates, as <see cref="CandidateList"/> shows them. Source: docs/protocol/types.md.</remarks>
+/// <summary>
+/// Transaction conditions on a register. A condition must hold for all concurrent writes, so that it stays true however their conflict is resolved.
+/// </summary>
+/// <remarks>All three conditions report the concurrent writes in the format of <see cref="CandidateList"/>. Source: docs/protocol/types.md.</remarks>
 internal static class RegisterConditions
 {
-    /// <summary>The condition of a kind; null if there is none, or the argument is not one for it.</summary>
+    /// <summary>Returns the condition of the given kind, or null if the kind is unknown or the argument is invalid.</summary>
     public static ConditionRule<IReadOnlyList<ConflictCandidate>>? Of(string kind, Literal argument) => kind switch
     {
         "equals" => Candidates(all => all.Count > 0 && all.All(c => argument.Equals(c.Value)), operation => !argument.Equals(operation["value"])),

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Register;
 
-/// <summary>Patch of a register: it is written if it still shows what <c>from</c> does.</summary>
+/// <summary>Undo and restore for a register. The register is written only if it still has its value from the patch's <c>from</c> version.</summary>
 internal static class RegisterPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedRegister register, Patch patch)

@@ -1,18 +1,20 @@
 namespace Hhs.Model.Types.Register;
 
-/// <summary>Payloads of a register.</summary>
+/// <summary>Builds the payloads that create and change a register.</summary>
 public static class RegisterPayloads
 {
-    /// <summary>A new register.</summary>
+    /// <summary>Returns the payload that creates a register.</summary>
     public static Literal.Map Create(string seed, Literal? initial = null) => NativeCreate.Of(RegisterType.Id, seed).WithIf("initial", initial);
 
-    /// <summary>Writes a value.</summary>
+    /// <summary>Returns the operation that writes a value.</summary>
     public static Literal.Map Set(Literal value) => Literal.Map.Of(("action", "set"), ("value", value));
 
-    /// <summary>Takes the value away.</summary>
+    /// <summary>The operation that removes the register's value.</summary>
     public static readonly Literal.Map Clear = Literal.Map.Of(("action", "clear"));
 
-    /// <summary>Why an operation, free of nonce, author and signature, is none of a register; null if it is one.</summary>
+    /// <summary>
+    /// Returns the reason why an operation is invalid for a register, or null if it is valid. The operation must have no nonce, author or signature.
+    /// </summary>
     internal static Reject? Check(Literal.Map operation) => ClearFormat.Accepts(operation) || SetFormat.Accepts(operation) ? null
         : new(RejectCode.InvalidOperation, $"a register takes set, with a value of at most {PayloadValue.BytesMaxText} bytes, and clear");
 

@@ -3,14 +3,14 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Register;
 
-/// <summary>A register in a space.</summary>
+/// <summary>Immutable state of a register inside a space, where transactions change it.</summary>
 [EditorBrowsable(Never)] public sealed class RegisterState : MemberState
 {
     private readonly CandidateList _writes;
 
     internal RegisterState(CandidateList writes) => _writes = writes;
 
-    /// <summary>The register as its view shows it.</summary>
+    /// <summary>The register's value and concurrent writes.</summary>
     public RegisterView View => new(_writes.Candidates);
 
     /// <inheritdoc/>

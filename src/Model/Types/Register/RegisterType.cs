@@ -3,7 +3,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Register;
 
-/// <summary>The register, <c>hhs-actors/register_v1</c>.</summary>
+/// <summary>The register data type, <c>hhs-actors/register_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class RegisterType() : NativeType(RegisterType.Id, ["set", "clear"], ("initial", false, PayloadValue.Small)), IFoldedType
 {

@@ -1,17 +1,19 @@
 namespace Hhs.Model.Types.Register;
 
-/// <summary>A register at a version.</summary>
-/// <param name="Candidates">The writes that no other supersedes, in ascending order of the hashes.</param>
+/// <summary>The value of a register at one version.</summary>
+/// <param name="Candidates">The writes that no later write has replaced, in ascending order of their hashes.</param>
 public sealed record RegisterView(IReadOnlyList<ConflictCandidate> Candidates)
 {
-    /// <summary>The value of the candidate with the highest hash; null if nobody wrote or it clears.</summary>
+    /// <summary>
+    /// The value of the winner, which is the candidate with the highest hash. Null if the register was never written or the winner clears it.
+    /// </summary>
     public Literal? Value => ConflictWinner.Among(Candidates)?.Value;
 }
 
-/// <summary>Difference of a register between two versions.</summary>
-/// <param name="Before">The register at the start.</param>
-/// <param name="After">The register at the end.</param>
-/// <param name="RevisionBound">A version below which nothing differs.</param>
+/// <summary>The difference of a register between two versions.</summary>
+/// <param name="Before">The register at the start version.</param>
+/// <param name="After">The register at the end version.</param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 public sealed record RegisterDelta(RegisterView Before, RegisterView After, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

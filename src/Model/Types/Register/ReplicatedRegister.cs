@@ -5,7 +5,7 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Register;
 
-/// <summary>One replicated value: concurrent writes are all kept, one is shown.</summary>
+/// <summary>A replicated multi-value register. It holds one value: all concurrent writes are preserved, and one of them is the winner.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedRegister : GuardedObject, IConflictView
 {
@@ -17,11 +17,14 @@ public sealed class ReplicatedRegister : GuardedObject, IConflictView
     /// <inheritdoc/>
     public override string TypeId => RegisterType.Id;
 
-    /// <summary>The register at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the register's value at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public RegisterView View(DagVersion at, DagVersion from) =>
         new(ObjectScope.ReadEach(Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(WriteTag.Key, WriteTag.Value)), Counts(from)), CandidateOf));
 
-    /// <summary>The register at a version, as known at that version.</summary>
+    /// <summary>Returns the register's value at a version, under the permissions known at that version.</summary>
     public RegisterView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>

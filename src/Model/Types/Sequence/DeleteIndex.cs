@@ -9,10 +9,12 @@ namespace Hhs.Model.Types.Sequence;
 /// </remarks>
 internal sealed class DeleteIndex(FugueTree tree)
 {
-    private int[] _firstDelete = [];   // by element; 0, which is the create entry, for none
-    private readonly Dictionary<int, List<(int From, int To, int Entry)>> _deletedAgain = [];   // by run: ranges that overlap an earlier delete
+    private int[] _firstDelete = [];   // For each element, the first entry that deleted it. 0 means none, because entry 0 is the create entry.
+    // For each run, the deleted ranges that overlap an earlier delete.
+    private readonly Dictionary<int, List<(int From, int To, int Entry)>> _deletedAgain = [];
     private readonly RangeSet _allDeletedAgain = new();
-    private ConditionalWeakTable<Sight, Dictionary<int, RangeSet>>? _deletedAgainIn;   // by run: those that a version has, kept while its patch lasts
+    // For each version and run, the ranges of _deletedAgain that the version contains. The cache lives as long as the Sight.
+    private ConditionalWeakTable<Sight, Dictionary<int, RangeSet>>? _deletedAgainIn;
 
     /// <summary>The number of delete entries that have been added.</summary>
     public int Count { get; private set; }

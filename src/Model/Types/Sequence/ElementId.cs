@@ -4,16 +4,16 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>The lasting name of a place in a sequence: the n-th element that an entry inserted, or the spot that a move made.</summary>
-/// <param name="Entry">The insert or move entry.</param>
-/// <param name="Offset">Index within the insert; 0 for a move.</param>
+/// <summary>The stable id of a position in a list or text: either the n-th element that an entry inserted, or the destination that a move created.</summary>
+/// <param name="Entry">The hash of the insert or move entry.</param>
+/// <param name="Offset">The element's index within the insert, or 0 for a move.</param>
 [JsonConverter(typeof(ElementIdConverter))]
 public readonly record struct ElementId(ContentHash Entry, int Offset)
 {
-    /// <summary>As payloads spell it: an array of hash and offset.</summary>
+    /// <summary>Returns the id in the form that payloads use: an array of the hash and the offset.</summary>
     public Literal.Array ToLiteral() => new(Entry.ToString(), (double)Offset);
 
-    /// <summary>Reads what a payload says; false unless it is a hash and a whole number from 0 up.</summary>
+    /// <summary>Reads an id from a payload. Returns false unless the value is an array of a hash and a non-negative integer.</summary>
     public static bool TryRead(Literal? literal, out ElementId id)
     {
         id = default;
@@ -23,10 +23,10 @@ public readonly record struct ElementId(ContentHash Entry, int Offset)
         return true;
     }
 
-    /// <summary>Hash, a point, offset: for a user's cursor in a file or an address.</summary>
+    /// <summary>Returns the id as <c>HASH.OFFSET</c>, for example to store a user's cursor in a file or a URL.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Entry}.{Offset}");
 
-    /// <summary>Reads what <see cref="ToString"/> writes.</summary>
+    /// <summary>Parses the format of <see cref="ToString"/>. Returns false if the text is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out ElementId id)
     {
         id = default;
@@ -38,7 +38,7 @@ public readonly record struct ElementId(ContentHash Entry, int Offset)
     }
 }
 
-/// <summary>Side of its parent that a place hangs on.</summary>
+/// <summary>The side of its parent on which a position is attached in the tree of a list or text.</summary>
 [JsonConverter(typeof(NamedEnumConverter<TreeSide>))]
 public enum TreeSide
 {
@@ -48,7 +48,7 @@ public enum TreeSide
     Right,
 }
 
-/// <summary>Destination of an insert or a move: a child of a place, or of the root.</summary>
-/// <param name="Parent">The place; null for the root, which has a right side only.</param>
-/// <param name="Side">The side.</param>
+/// <summary>The destination of an insert or move in a list or text: a left or right child of an existing position or of the root.</summary>
+/// <param name="Parent">The parent position, or null for the root. The root has only right children.</param>
+/// <param name="Side">The side of the parent.</param>
 public readonly record struct TreeAnchor(ElementId? Parent, TreeSide Side);

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>The name of a place in a sequence: hash, a point, offset.</summary>
+/// <summary>JSON converter that writes an element id as the string <c>HASH.OFFSET</c>.</summary>
 [EditorBrowsable(Never)] public sealed class ElementIdConverter : TextConverter<ElementId>
 {
     /// <inheritdoc/>

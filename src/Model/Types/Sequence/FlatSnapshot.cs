@@ -2,12 +2,12 @@ using System.Collections;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Elements shown at any version, as a flat list. Making it walks all places.</summary>
+/// <summary>The visible elements of a list or text at any version, as a flat array. Building the array visits every place in the tree.</summary>
 internal sealed class FlatSnapshot : RunSnapshot
 {
     private readonly BitArray _shown;
-    private readonly int[] _ranks;    // by place: how many are shown before it
-    private readonly int[] _places;   // those shown, in order
+    private readonly int[] _ranks;    // For each place, the number of visible places before it.
+    private readonly int[] _places;   // The visible places, in order.
 
     public FlatSnapshot(FugueTree tree, BitArray shown)
     {

@@ -3,23 +3,26 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Fugue tree of a list or text: all places that entries ever made, in their one total order.</summary>
+/// <summary>The Fugue tree of a list or text, which puts all places that entries ever created into one total order.</summary>
 /// <remarks>
-/// Every place is a left or right child of another or of the root; the order is the in-order walk of that tree, siblings by
-/// the hashes of their entries. An insert of a run is a chain of right children. So the order is a function of the set of
-/// inserts: no version enters it, and every view shows a part of it. Only the edges of subtrees are ever walked, when
-/// siblings meet; the order itself lives in <see cref="Order"/>.
-/// Places are numbered in the order of arrival: a run's numbers are consecutive. Source: Weidner and Kleppmann, The Art of
-/// the Fugue (2023), section 4; docs/protocol/types.md.
+/// <para>A "place" is a tree node: an inserted element, or the destination of a move. A "run" is the places that one entry created.
+/// Places are numbered in the order of arrival, so the numbers of a run are consecutive.</para>
+/// <para>Every place is a left or right child of another place or of the root, and a run is a chain of right children.
+/// The order is the in-order traversal, with siblings sorted by the hashes of their entries.
+/// It depends only on the set of inserts and moves, so the view of any version shows a subsequence of it.</para>
+/// <para>The order itself is stored in <see cref="Order"/>.
+/// The tree is only walked along the edge of a subtree, to insert a place next to a sibling.
+/// Source: Weidner and Kleppmann, The Art of the Fugue (2023), section 4; docs/protocol/types.md.</para>
 /// </remarks>
 internal sealed class FugueTree(DagLog log)
 {
-    private IntList _runEntry, _runFirst;   // ascending both, as runs come in the order of the log
-    private int[] _left = new int[16], _right = new int[16];   // by place; the right side of the root is apart
+    private IntList _runEntry, _runFirst;   // The entry and the first place of each run. Both ascend, because runs are added in log order.
+    // The left and right children of each place, encoded as AddChild describes. The root's children are in _ofRoot.
+    private int[] _left = new int[16], _right = new int[16];
     private readonly List<List<int>> _siblings = [];
     private int _ofRoot;
 
-    /// <summary>The order, and what of it is shown.</summary>
+    /// <summary>The order of all places, and which of them are visible.</summary>
     public SpanTree Order { get; } = new();
 
     /// <summary>Number of places.</summary>
@@ -28,32 +31,32 @@ internal sealed class FugueTree(DagLog log)
     /// <summary>Number of runs.</summary>
     public int RunCount => _runEntry.Count;
 
-    /// <summary>The entry that made the n-th run.</summary>
+    /// <summary>Returns the number of the entry that created the run.</summary>
     public int EntryOfRun(int run) => _runEntry[run];
 
-    /// <summary>First place of the n-th run.</summary>
+    /// <summary>Returns the first place of the run.</summary>
     public int FirstOfRun(int run) => _runFirst[run];
 
-    /// <summary>Whether a place, or the root (-1), has a right child of another entry.</summary>
+    /// <summary>Returns true if a place, or the root (-1), has a right child that another entry created.</summary>
     public bool HasRightChild(int place) => place < 0 ? _ofRoot != 0 : _right[place] != 0;
 
-    /// <summary>The first places of the runs that are right children of a place, or of the root (-1).</summary>
+    /// <summary>Returns the first places of the runs that are right children of a place, or of the root (-1).</summary>
     public int[] RightChildren(int place) => ChildrenIn(place < 0 ? _ofRoot : _right[place]).ToArray();
 
-    /// <summary>The place after the last of the n-th run.</summary>
+    /// <summary>Returns the exclusive end of the run: its last place plus one.</summary>
     public int EndOfRun(int run) => run + 1 < _runFirst.Count ? _runFirst[run + 1] : Count;
 
-    /// <summary>The run that a place is in.</summary>
+    /// <summary>Returns the run that contains the place.</summary>
     public int RunOf(int place) => _runFirst.CountBelow(place + 1) - 1;
 
-    /// <summary>The run that an entry made; false if it made none.</summary>
+    /// <summary>Finds the run that an entry created. Returns false if the entry created none.</summary>
     public bool TryRun(int entry, out int run)
     {
         run = _runEntry.CountBelow(entry);
         return run < _runEntry.Count && _runEntry[run] == entry;
     }
 
-    /// <summary>Adds the run of an entry under a parent place, or the root (-1); answers its first place.</summary>
+    /// <summary>Adds an entry's run as a child of a place, or of the root (-1). Returns the run's first place.</summary>
     public int Add(int entry, int length, int parent, TreeSide side)
     {
         int first = Count;
@@ -71,7 +74,7 @@ internal sealed class FugueTree(DagLog log)
         int at = PlaceAmong(siblings, entry);
         if (side == TreeSide.Right)
         {
-            // Between a place and its first right child there is nothing: the parent is the last of its run.
+            // The first right child directly follows its parent, because only the last place of a run can take a right child.
             if (at > 0) Order.AddAfter(RightEdge(siblings[at - 1]), first, length);
             else if (parent >= 0) Order.AddAfter(parent, first, length);
             else Order.AddFirst(first, length);
@@ -84,7 +87,7 @@ internal sealed class FugueTree(DagLog log)
         return first;
     }
 
-    /// <summary>Writes the tree down, to be taken up again.</summary>
+    /// <summary>Serializes the tree for the stored index.</summary>
     public void WriteTo(JsonBuffer to)
     {
         RunIndex.Write(Count, to);
@@ -98,7 +101,7 @@ internal sealed class FugueTree(DagLog log)
         Order.WriteTo(to);
     }
 
-    /// <summary>Takes up a tree that was written down, into one that is empty; false if it is damaged.</summary>
+    /// <summary>Loads a serialized tree into this empty tree. Returns false if the data is damaged.</summary>
     public bool TryTake(ref ReadOnlySpan<byte> from)
     {
         if (!Varint.TryTake(ref from, out int count)) return false;
@@ -118,7 +121,7 @@ internal sealed class FugueTree(DagLog log)
         return Order.TryTake(ref from, count);
     }
 
-    // Most places have no child of another entry.
+    // Writes only the occupied slots, because most places have no child from another entry.
     private static void Write(ReadOnlySpan<int> slots, JsonBuffer to)
     {
         int[] taken = [.. Enumerable.Range(0, slots.Length).Zip(slots.ToArray()).Where(slot => slot.Second != 0).Select(slot => slot.First)];
@@ -154,7 +157,8 @@ internal sealed class FugueTree(DagLog log)
         return slot > 0 ? new ReadOnlySpan<int>([slot - 1]) : CollectionsMarshal.AsSpan(_siblings[~slot]);
     }
 
-    // One child, the common case, is its place + 1; more are ~index of a list.
+    // A slot is 0 for no child, and the place + 1 for a single child, which is the common case.
+    // For several children it is the bitwise complement of an index into _siblings.
     private void AddChild(ref int slot, int at, int first)
     {
         if (slot == 0)

@@ -1,17 +1,18 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Elements shown at a recent version: the live order, corrected at the few places that differ.</summary>
-/// <remarks>Each typed letter asks for the version before it. A flat snapshot would walk the whole text for that.</remarks>
+/// <summary>The visible elements of a list or text at a recent version, stored as a few corrections to the current order.</summary>
+/// <remarks>Each typed character needs a view of the version before it. Building a flat snapshot for that would visit the whole text.</remarks>
 internal sealed class NearSnapshot : RunSnapshot
 {
     private readonly RunState _state;
     private readonly SpanTree _live;
     private readonly DagVersion _applied;
-    private readonly int[] _places;   // those that differ, in order
+    private readonly int[] _places;   // The places whose visibility differs from the current order, in list order.
     private readonly HashSet<int> _differing;
-    private IntList _ranks;           // of each: how many places are before it, shown or not
-    private IntList _indices;         // of each: how many are shown before it here
-    private IntList _shifts;          // of each, and of the end: how many more are shown before it here than in the live order
+    private IntList _ranks;           // For each differing place, the number of visible and hidden places before it.
+    private IntList _indices;         // For each differing place, the number of places before it that are visible in this snapshot.
+    // For each differing place and for the end, how many more places before it are visible in this snapshot than in the current order.
+    private IntList _shifts;
 
     private NearSnapshot(RunState state, IEnumerable<int> places)
     {
@@ -29,7 +30,7 @@ internal sealed class NearSnapshot : RunSnapshot
         _shifts.Add(shift);
     }
 
-    /// <summary>The snapshot of a view; null if too much has changed since, or other entries may count now.</summary>
+    /// <summary>Returns the snapshot for a view. Returns null if too many elements have changed since its version, or if permissions have changed.</summary>
     public static NearSnapshot? TryOf(RunView view)
     {
         var (state, log) = (view.Runs.State, view.Runs.Scope.Log);

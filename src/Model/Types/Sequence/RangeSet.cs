@@ -1,9 +1,9 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Interval set of places: ranges that overlap or touch are merged, so a repeated range costs the same whatever its length.</summary>
+/// <summary>An interval set of places. Overlapping or adjacent ranges are merged, so adding a range again costs the same regardless of its length.</summary>
 internal sealed class RangeSet
 {
-    // The ranges of the set are apart, so a search finds one that overlaps.
+    // Treats overlapping ranges as equal. The stored ranges are disjoint, so a search finds a range that overlaps.
     private static readonly Comparer<(int From, int To)> Apart =
         Comparer<(int From, int To)>.Create((x, y) => x.To <= y.From ? -1 : y.To <= x.From ? 1 : 0);
 
@@ -11,7 +11,10 @@ internal sealed class RangeSet
 
     public bool Contains(int place) => _ranges.Contains((place, place + 1));
 
-    /// <summary>Adds the places from one up to, but without, another; answers the ranges of those that are new, ascending.</summary>
+    /// <summary>
+    /// Adds the places from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.
+    /// Returns the ranges that were not yet in the set, in ascending order.
+    /// </summary>
     public List<(int From, int To)> Add(int from, int to)
     {
         List<(int From, int To)> met = [], added = [];

@@ -6,10 +6,13 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Base of lists and texts: runs of elements in a Fugue tree, deletions, moves.</summary>
+/// <summary>
+/// Base class of replicated lists and texts. Each insert adds a run of consecutive elements to a Fugue tree. Elements can later be deleted or moved.
+/// </summary>
 /// <remarks>
-/// An operation is judged by its payload and by the payloads of the entries that it names, all of which must be in its
-/// history. Memory and listing grow with every element that was ever written. Source: docs/protocol/types.md.
+/// An operation is validated from its own payload and the payloads of the entries that it refers to.
+/// All those entries must be in its history. Memory use and the time to list elements grow with every element that was ever inserted.
+/// Source: docs/protocol/types.md.
 /// </remarks>
 public abstract class ReplicatedRuns : GuardedObject
 {
@@ -44,7 +47,7 @@ public abstract class ReplicatedRuns : GuardedObject
         _ => base.Before(payload, at, author),
     };
 
-    // The ranges of a delete whose elements are there at a version.
+    // Returns only those ranges of a delete operation whose elements were inserted in the history of the version.
     private Literal.Map MadeUpTo(DagVersion at, Literal.Map elements) =>
         Literal.Map.FromPairs([.. elements.Entries.ToArray().Where(each => MadeBy(ContentHash.Parse(each.Key), at) is not null)]);
 
@@ -62,13 +65,13 @@ public abstract class ReplicatedRuns : GuardedObject
     /// <inheritdoc/>
     protected sealed override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind switch
     {
-        // A move changes no length: an element is shown at one spot.
+        // A move never changes the length, because an element is visible at only one position.
         "length" => ListConditions.Length(argument, (at, from) => new LengthView(this, at, from).Count, Is("delete"), Is("insert")),
         "elementAt" when ListConditions.TryElement(argument, out int index, out var value) => ElementAt(index, value),
         _ => base.ConditionOf(kind, argument, at),
     };
 
-    // What is at an index; any operation may shift it.
+    // Returns the condition that the value is at the given index. Any operation may shift elements and make it false.
     internal abstract Condition? ElementAt(int index, Literal value);
 
     private static Func<Literal.Map, bool> Is(string action) => operation => operation.Text("action") == action;
@@ -79,18 +82,18 @@ public abstract class ReplicatedRuns : GuardedObject
 
     internal abstract bool Moves { get; }
 
-    // What is wrong with the run of an insert; null if nothing is.
+    // Returns the reason why the inserted elements are invalid, or null if they are valid.
     internal abstract Verdict? CheckRun(Literal.Map insert);
 
     internal abstract int LengthOf(Literal.Map insert);
 
-    // Whether the run may be parted before an offset.
+    // Returns true if the inserted run may be split before the offset. A text may not be split inside a surrogate pair.
     internal abstract bool PartsAt(Literal.Map insert, int offset);
 
-    // The same by the place of the element behind it.
+    // Returns true if a run may be split before the element at the given place.
     internal abstract bool PartsAt(int place);
 
-    // Keeps the elements of a run, in the order of the places; answers how many.
+    // Stores the elements of an insert under the next place numbers, and returns their count.
     internal abstract int Store(Literal.Map insert);
 
     internal abstract void StoreNothing();
@@ -99,7 +102,8 @@ public abstract class ReplicatedRuns : GuardedObject
 
     internal DagVersion BoundOf(DagVersion start, DagVersion end) => RevisionBoundOf(start, end);
 
-    // Tag filters of the entries after which other operations may count than before: ref-advances, of containers too.
+    // Returns the tag filters for entries that can change which operations are ignored, such as entries that apply new permissions
+    // (ref-advances) to this object or its containers.
     internal IEnumerable<TagFilter> AuthorityFilters()
     {
         if (Scope.Outside is not null) yield return TagFilter.OfKeys(ObjectScope.OutsideKey);
@@ -114,7 +118,7 @@ public abstract class ReplicatedRuns : GuardedObject
     /// <inheritdoc/>
     internal sealed override byte[]? KeepIndex(int worthFrom)
     {
-        // Under an authority other entries may count the next time.
+        // Store no index if entries can be ignored, because different entries may be ignored when the object is next opened.
         if (_state is null || Counts(Scope.Log.FrontierVersion) is not null) return null;
         _state.CatchUp();
         if (_state.AppliedAnew < worthFrom) return null;
@@ -133,7 +137,7 @@ public abstract class ReplicatedRuns : GuardedObject
         if (state.TryTake(ref kept, version) && TryTakeKept(kept, state.Tree.Count)) _state = state;
     }
 
-    // The elements by place, as they are stored here.
+    // Serializes the elements for the stored index, in the order of their place numbers.
     internal abstract void Keep(JsonBuffer to);
 
     internal abstract bool TryTakeKept(ReadOnlySpan<byte> from, int count);
@@ -195,7 +199,8 @@ public abstract class ReplicatedRuns : GuardedObject
     private bool PartsAt(Made insert, int offset) =>
         insert.Payload is { } payload ? PartsAt(payload, offset) : offset == insert.Length || PartsAt(insert.First + offset);
 
-    // The elements that an entry of this object made, if it is in the history. Who has shown the object has them at hand; else its payload is read.
+    // Describes the places that an insert or move created. Returns null if the entry is neither, or is not in the history.
+    // Uses the in-memory state if it has the entry, and otherwise reads the payload.
     private Made? MadeBy(ContentHash hash, DagVersion at)
     {
         if (!Scope.Log.TryIndex(hash, out int entry) || !Scope.Log.Includes(at, entry)) return null;
@@ -210,7 +215,7 @@ public abstract class ReplicatedRuns : GuardedObject
         return null;
     }
 
-    // The first place, or the payload.
+    // Describes an insert or move. First is valid if it came from the in-memory state; otherwise Payload is set.
     private readonly record struct Made(bool IsMove, int Length, int First, Literal.Map? Payload);
 
     internal const string OperationKey = "op";

@@ -5,26 +5,29 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>One replicated list of literals.</summary>
+/// <summary>A replicated list of JSON values.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : ReplicatedRuns(scope, create), IConflictView
 {
-    private readonly List<Literal?> _items = [];   // by place; null at the spots of moves
+    private readonly List<Literal?> _items = [];   // The item at each place. The destination of a move holds null.
 
     /// <inheritdoc/>
     public override string TypeId => SequenceType.Id;
 
-    /// <summary>The list at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the list's items at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public SequenceView View(DagVersion at, DagVersion from) => new(this, at, from);
 
-    /// <summary>The list at a version, as known at that version.</summary>
+    /// <summary>Returns the list's items at a version, under the permissions known at that version.</summary>
     public SequenceView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>
     public override SequenceDelta Delta(DagVersion start, DagVersion end) => View(end).DeltaFrom(View(start));
 
     /// <inheritdoc/>
-    /// <remarks>One for each element whose maximal moves lead to different places, by element id.</remarks>
+    /// <remarks>Returns one conflict for each element whose latest concurrent moves have different destinations, sorted by element id.</remarks>
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from)
     {
         var conflicts = new List<Conflict>();
@@ -85,7 +88,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         return items.Length;
     }
 
-    // An empty text stands for the spot of a move.
+    // The destination of a move has no item, and is written as zero bytes.
     internal override void Keep(JsonBuffer to)
     {
         foreach (var item in _items)

@@ -1,21 +1,22 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Copies in a list or text: the elements and places that patches have brought back, found from the order alone.</summary>
+/// <summary>Finds the elements of a list or text that are copies, inserted by an undo or restore to bring deleted elements back.</summary>
 /// <remarks>
-/// No operation undeletes, so a patch inserts equal elements right behind the hidden ones. People never write there: their inserts and moves go right behind
-/// something that they see. So a run is a copy if its writer saw nothing before it but hidden places, with the same contents.
+/// No operation reverses a delete, so a patch inserts equal elements directly after the deleted ones.
+/// Ordinary inserts and moves never go there, because they follow a visible element.
+/// So a run is a copy if, as its writer saw the list, it directly follows hidden places with the same contents.
 /// </remarks>
-/// <param name="state">The list or text.</param>
+/// <param name="state">The state of the list or text.</param>
 /// <param name="now">The version that is patched.</param>
-/// <param name="areEqual">Whether two elements have the same contents.</param>
+/// <param name="areEqual">Returns true if two elements have the same contents.</param>
 internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> areEqual)
 {
     private readonly FugueTree _tree = state.Tree;
-    private readonly Dictionary<int, int[]?> _sources = [];   // by run
-    private readonly Dictionary<int, List<int>> _copies = [];   // by element, of the runs that were looked through
+    private readonly Dictionary<int, int[]?> _sources = [];   // For each run, the places that it copies, or null if the run is not a copy.
+    private readonly Dictionary<int, List<int>> _copies = [];   // For each element, its copies in the runs that have been scanned so far.
     private int _lookedFrom = state.Tree.RunCount;
 
-    /// <summary>The place that a place is a copy of; -1 if it is none.</summary>
+    /// <summary>Returns the place that the given place is a copy of, or -1 if it is not a copy.</summary>
     public int SourceOf(int place)
     {
         int run = _tree.RunOf(place);
@@ -23,10 +24,10 @@ internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> 
         return sources is null ? -1 : sources[place - _tree.FirstOfRun(run)];
     }
 
-    /// <summary>Whether two places are the same, or copies of the same.</summary>
+    /// <summary>Returns true if two places are the same, or are copies of the same original place.</summary>
     public bool AreOnePlace(int place, int other) => FirstPlaceOf(place) == FirstPlaceOf(other);
 
-    /// <summary>The place where the latest copy of a place was inserted; itself if there is none.</summary>
+    /// <summary>Returns the place of the latest copy of a place, or the place itself if it has no copy.</summary>
     public int LastPlaceOf(int place)
     {
         LookBehind(OriginalOf(state.ElementAt(place)));
@@ -39,21 +40,21 @@ internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> 
         return place;
     }
 
-    /// <summary>An element, the one that it is a copy of, and so on.</summary>
+    /// <summary>Returns the element, then the element that it copies, and so on back to the original.</summary>
     public IEnumerable<int> Ancestry(int element)
     {
         yield return element;
         while (SourceOf(element) is var source and >= 0) yield return element = state.ElementAt(source);
     }
 
-    /// <summary>The element that somebody wrote, of which this one may be a copy.</summary>
+    /// <summary>Returns the original element of a chain of copies, or the element itself if it is not a copy.</summary>
     public int OriginalOf(int element)
     {
         while (SourceOf(element) is var source and >= 0) element = state.ElementAt(source);
         return element;
     }
 
-    /// <summary>The other elements that have the same original.</summary>
+    /// <summary>Returns the other elements that have the same original, including that original.</summary>
     public IReadOnlyList<int> RelativesOf(int element)
     {
         int original = OriginalOf(element);
@@ -71,7 +72,8 @@ internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> 
         return place;
     }
 
-    // Copies are younger than the deletion of their original. One without a deletion may be void.
+    // Scans the runs that could be copies of the original. A copy is newer than the original's deletion.
+    // An original that was never deleted may be hidden because its entry is ignored, so the scan then starts at that entry.
     private void LookBehind(int original)
     {
         int since = state.FirstDeleteOf(original) is var delete and > 0 ? delete : state.EntryOf(original);
@@ -106,7 +108,7 @@ internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> 
 
     private bool IsLike(int source, int place) => source >= 0 && areEqual(state.ElementAt(source), state.ElementAt(place));
 
-    // The place before one, of those that the writer of an entry knew; -1 if there is none near.
+    // Returns the nearest preceding place that the entry's writer knew, or -1 if there is none within UnseenRunsMax runs.
     private int SeenBefore(int place, int entry)
     {
         for (int skipped = 0; skipped < UnseenRunsMax && (place = _tree.Order.Previous(place)) >= 0; skipped++)
@@ -124,6 +126,7 @@ internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> 
         return state.SpotIn(now with { At = now.Log.VersionOf(now.Log.PrevOf(entry)) }, state.ElementAt(place)) == place;
     }
 
-    // Only concurrent inserts get between a copy and its source. Behind more of them it counts as new: else a list that grows at its start costs n².
+    // Only concurrent inserts can separate a copy from its source. A run after more of them than this limit is treated as new.
+    // Without the limit, a list that grows at its start would cost O(n²).
     private const int UnseenRunsMax = 256;
 }

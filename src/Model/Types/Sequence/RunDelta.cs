@@ -1,9 +1,9 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>One change of an order: at an index of the old one, so many leave and these places come.</summary>
+/// <summary>One change to a list or text: at an index of the old version, <c>Removed</c> elements are replaced by the elements at <c>Places</c>.</summary>
 internal sealed record RunSplice(int Index, int Removed, IReadOnlyList<int> Places);
 
-/// <summary>Difference between two views of a list or text, found from the entries between their versions.</summary>
+/// <summary>Computes the difference between two views of a list or text from the entries between their versions.</summary>
 internal static class RunDelta
 {
     public static IReadOnlyList<RunSplice> Between(RunView start, RunView end, DagVersion bound)

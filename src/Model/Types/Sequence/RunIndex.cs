@@ -3,14 +3,15 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Stored index of a list or text: what was worked out from its log.</summary>
+/// <summary>Serialization helpers for the stored index of a list or text, which caches the state computed from its log.</summary>
 /// <remarks>
-/// A long list reads it back more quickly than it applies every entry again. It belongs to one store, since it names entries by their numbers there.
-/// It is checked against their names. An index that does not fit is forgotten, and made anew.
+/// Loading the index of a long list is faster than applying every entry again.
+/// An index is valid only in its own store, because it refers to entries by their local numbers.
+/// It is checked against the entries' hashes, and is discarded and rebuilt if they do not match.
 /// </remarks>
 internal static class RunIndex
 {
-    /// <summary>Begins with the log that it is of: how many entries, their names, and the tips.</summary>
+    /// <summary>Writes the header that identifies the log: the number of entries, a checksum of their hashes, and the heads.</summary>
     public static void WriteLog(DagLog log, JsonBuffer to)
     {
         Write(log.Count, to);
@@ -19,7 +20,7 @@ internal static class RunIndex
         Write(log.FrontierVersion.Tips, to);
     }
 
-    /// <summary>The version that was written down; null if it is not one of this log.</summary>
+    /// <summary>Reads the header and returns the version of the index. Returns null if the header is damaged or does not match the log.</summary>
     public static DagVersion? TryTakeLog(DagLog log, ref ReadOnlySpan<byte> from)
     {
         if (!Varint.TryTake(ref from, out int count) || count > log.Count || from.Length < sizeof(ulong)) return null;
@@ -29,14 +30,14 @@ internal static class RunIndex
         return count == log.Count ? log.FrontierVersion : log.VersionOf(tips);
     }
 
-    /// <summary>Writes numbers, each as it is.</summary>
+    /// <summary>Writes the count and then each number as a varint.</summary>
     public static void Write(ReadOnlySpan<int> numbers, JsonBuffer to)
     {
         Write(numbers.Length, to);
         foreach (int number in numbers) Write(number, to);
     }
 
-    /// <summary>Writes ascending numbers by how far each is from the one before.</summary>
+    /// <summary>Writes ascending numbers with delta encoding: each as its difference from the previous number.</summary>
     public static void WriteAscending(ReadOnlySpan<int> numbers, JsonBuffer to)
     {
         Write(numbers.Length, to);
@@ -69,7 +70,7 @@ internal static class RunIndex
         return true;
     }
 
-    // Against a log that has lost or changed entries, not against somebody who means harm: the store is the owner's.
+    // This checksum detects lost or changed entries. It need not resist attacks, because the store is trusted.
     private static ulong NamesOf(DagLog log, int count)
     {
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];

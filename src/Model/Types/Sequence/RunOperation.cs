@@ -2,13 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Operation of a list or text, read from its payload. Names are not resolved yet.</summary>
+/// <summary>A parsed operation on a list or text. Its element ids are not yet resolved to places.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 internal abstract record RunOperation
 {
-    private RunOperation() { }   // closed: the three below are all there are
+    private RunOperation() { }   // The private constructor ensures that the three cases below are the only ones.
 
-    /// <summary>Inserts a run.</summary>
+    /// <summary>Inserts a run of consecutive elements.</summary>
     public sealed record Insert(TreeAnchor Anchor) : RunOperation;
 
     /// <summary>Deletes elements.</summary>
@@ -17,9 +17,11 @@ internal abstract record RunOperation
     /// <summary>Moves one element.</summary>
     public sealed record Move(ElementId Element, TreeAnchor Anchor) : RunOperation;
 
-    /// <summary>Reads a payload; null when it is none of the three, or malformed. The run itself is checked by its type.</summary>
+    /// <summary>
+    /// Parses a payload. Returns null if it is malformed or is not an insert, delete or move. The list or text validates the inserted elements separately.
+    /// </summary>
     /// <param name="payload">The payload, without author and signature.</param>
-    /// <param name="runField">The field that holds the run: <c>items</c> or <c>text</c>.</param>
+    /// <param name="runField">The field that holds the inserted elements: <c>items</c> or <c>text</c>.</param>
     public static RunOperation? TryRead(Literal.Map payload, string runField)
     {
         switch (payload.Text("action"))
@@ -66,7 +68,7 @@ internal abstract record RunOperation
             int end = 0;
             for (int i = 0; i < numbers.Items.Length; i += 2)
             {
-                // Ascending and apart: one set of elements has one spelling.
+                // Ranges must ascend and must not touch, so that each set of elements has only one encoding.
                 int lowest = i == 0 ? 0 : end + 1;
                 if (!PayloadValue.TryReadWhole(numbers.Items[i], lowest, RunLengthMax, out int offset)) return false;
                 if (!PayloadValue.TryReadWhole(numbers.Items[i + 1], 1, RunLengthMax, out int count)) return false;
@@ -78,13 +80,13 @@ internal abstract record RunOperation
         return true;
     }
 
-    /// <summary>Most entries whose elements one delete can name.</summary>
+    /// <summary>The maximum number of insert entries that one delete can refer to.</summary>
     public const int DeletedEntriesMax = 1024;
 
-    /// <summary>Most ranges of one entry in one delete.</summary>
+    /// <summary>The maximum number of ranges for one insert entry in one delete.</summary>
     public const int RangesOfEntryMax = 64;
 
-    /// <summary>No run is longer, of whichever type.</summary>
+    /// <summary>The maximum number of elements in one insert, for both lists and texts.</summary>
     public const int RunLengthMax = 65_536;
 }
 

@@ -2,8 +2,11 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Patch of a list or text: elements go if they are still there, come back behind their deleted selves, and move back unless moved on.</summary>
-/// <remarks>An element is "still there", or "there already", also as a copy: see <see cref="RunCopies"/>.</remarks>
+/// <summary>
+/// Undo and restore for a list or text. Inserted elements are deleted if they are still visible.
+/// Deleted elements are inserted again after their tombstones. Moved elements move back, unless they were moved again.
+/// </summary>
+/// <remarks>A copy from an earlier undo or restore can represent its original element. See <see cref="RunCopies"/>.</remarks>
 internal abstract class RunPatch
 {
     private readonly RunView _view;
@@ -21,10 +24,12 @@ internal abstract class RunPatch
         _copies = new(_state, _now, AreEqual);
     }
 
-    /// <summary>An element that is wanted behind a place.</summary>
+    /// <summary>An element that must appear after a given place once the patch is applied.</summary>
     /// <param name="Element">The element.</param>
-    /// <param name="Place">The place.</param>
-    /// <param name="Heir">Itself or a copy, shown now at a place that it is to leave; -1 for none.</param>
+    /// <param name="Place">The place that the element must follow.</param>
+    /// <param name="Heir">
+    /// The element itself or a copy, which is visible now at a place that it must leave and can be reused. It is -1 if there is none.
+    /// </param>
     protected readonly record struct Arrival(int Element, int Place, int Heir);
 
     /// <summary>The elements to delete, each with its place.</summary>
@@ -33,17 +38,17 @@ internal abstract class RunPatch
     /// <summary>The elements to insert again, in order.</summary>
     protected List<Arrival> Coming { get; } = [];
 
-    /// <summary>Most of one insert, in the measure of <see cref="SizeOf"/>.</summary>
+    /// <summary>The maximum size of one insert, in the units of <see cref="SizeOf"/>.</summary>
     protected abstract int SizeMax { get; }
 
     protected abstract int SizeOf(int element);
 
     protected abstract bool AreEqual(int element, int other);
 
-    /// <summary>The elements as an insert holds them.</summary>
+    /// <summary>Returns the elements in the form that an insert payload uses: an array or a string.</summary>
     protected abstract Literal RunOf(IReadOnlyList<int> elements);
 
-    /// <summary>Decides what goes, comes and moves.</summary>
+    /// <summary>Decides which elements to delete, insert and move.</summary>
     protected void Plan()
     {
         var runs = _view.Runs;
@@ -65,10 +70,11 @@ internal abstract class RunPatch
         if (!_patch.IsRestore) LeaveOutRetyped();
     }
 
-    /// <summary>The operations of the plan: inserts, moves, then deletes.</summary>
+    /// <summary>Returns the planned operations: first inserts, then moves, then deletes.</summary>
     /// <remarks>
-    /// Two devices may bring back the same. Where nothing is signed, their inserts get one stamp, and so are the same entries.
-    /// An operation with the writer's own stamp follows: if there is no other, one that deletes a deleted element again.
+    /// Two devices may restore the same elements concurrently.
+    /// If operations are unsigned, both use a shared nonce, so their inserts become the same entries and are not duplicated.
+    /// An operation with the writer's own nonce must follow. If the plan has no move or delete, a deleted element is deleted again for that purpose.
     /// </remarks>
     protected IEnumerable<Literal.Map> Operations()
     {
@@ -95,7 +101,7 @@ internal abstract class RunPatch
 
     private Arrival? MovingBack(int element, int was, int wanted)
     {
-        if (!_patch.IsRestore && _to.Has(_state.EntryOf(was))) return null;   // somebody else's move has won
+        if (!_patch.IsRestore && _to.Has(_state.EntryOf(was))) return null;   // A move that is not undone has won, so leave the element where it is.
         int shown = ShownAs(element, _from), place = shown < 0 ? -1 : _state.SpotIn(_now, shown);
         if (shown < 0 || !_copies.AreOnePlace(place, was)) return null;
         Going[shown] = place;
@@ -103,7 +109,8 @@ internal abstract class RunPatch
         return new(element, wanted, shown);
     }
 
-    // The element if it is shown now, else a copy that is; -1 for none. Where a version showed two copies, neither stands for the other.
+    // Returns the element if it is visible now, otherwise a visible copy, or -1 if there is neither.
+    // If the given version showed two copies at once, neither represents the other.
     private int ShownAs(int element, Sight sight)
     {
         if (IsFree(element)) return element;
@@ -118,8 +125,9 @@ internal abstract class RunPatch
         bool IsFree(int each) => _state.SpotIn(_now, each) >= 0 && !Going.ContainsKey(each);
     }
 
-    // An heir stays where it is, and an element comes back where its last copy stood, if that gives the wanted order.
-    // This is decided for each gap between two elements that stay in any case.
+    // Avoids needless operations if the resulting order is still correct: a reusable element stays where it is, and a deleted element
+    // returns to the place of its latest copy.
+    // The decision is made separately for each gap between two elements that stay in any case.
     private void Place(List<Arrival> arrivals)
     {
         int[] leaving = [.. Going.Values.Select(RankOf).Order()];
@@ -137,7 +145,7 @@ internal abstract class RunPatch
         }
     }
 
-    // An undo also takes back a move that changed no order: the undo of the move before it looks for the item at that place.
+    // An undo also reverses a move that did not change the order, because undoing the move before it expects the item at the earlier place.
     private int LatestPlaceOf(Arrival arrival)
     {
         if (arrival.Heir >= 0) return _patch.IsRestore || _copies.AreOnePlace(Going[arrival.Heir], arrival.Place) ? Going[arrival.Heir] : arrival.Place;
@@ -154,7 +162,7 @@ internal abstract class RunPatch
         else Coming.Add(arrival);
     }
 
-    // Somebody has typed again by hand exactly what is to come back.
+    // Skips restoring elements if a user has already typed exactly the same elements at that position.
     private void LeaveOutRetyped()
     {
         var retyped = Coming.GroupBy(arrival => _view.ShownBefore(arrival.Place)).Where(IsTypedBefore).SelectMany(gap => gap).ToHashSet();
@@ -172,7 +180,8 @@ internal abstract class RunPatch
         int ShownAt(int index) => _state.ElementAt(_view.PlaceAt(index));
     }
 
-    // A run ends at every other place, also a hidden one: that may come back, too, and has to be between the two then.
+    // An insert ends wherever another place lies between two elements, even a hidden place.
+    // That place may be restored later, and must then appear between the two.
     private IEnumerable<Literal.Map> Inserts()
     {
         var run = new List<int>();

@@ -1,11 +1,11 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Elements shown at a version behind the frontier. Nobody asks about a place that came later.</summary>
+/// <summary>The visible elements of a list or text at an earlier version. Callers must not ask about places that were created after the snapshot.</summary>
 internal abstract class RunSnapshot
 {
     public abstract int Count { get; }
 
-    /// <summary>Whether it has to be made anew, since the log has grown.</summary>
+    /// <summary>True if the snapshot must be rebuilt because the log has grown.</summary>
     public virtual bool IsStale => false;
 
     public abstract int PlaceAt(int index);

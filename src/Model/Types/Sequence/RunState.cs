@@ -5,22 +5,25 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>All that the entries of a sequence or text say, resolved to places, and what of it is shown at the frontier.</summary>
+/// <summary>In-memory state of a list or text: all its inserts, deletes and moves, and which elements are visible at the latest version.</summary>
 /// <remarks>
-/// Brought up to date when a view is asked for; the facts (tree, deletes, moves) hold for every version, and only what is
-/// shown differs. Admission never needs it.
+/// <para>A "place" is a numbered node of the <see cref="FugueTree"/>. An element is identified by the place where it was inserted.
+/// A "spot" is the place where an element appears, which differs after a move.</para>
+/// <para>The state is updated when a view is requested.
+/// The tree, deletes and moves are valid for every version; only visibility differs between versions.
+/// Validating an entry never requires this state.</para>
 /// </remarks>
 internal sealed class RunState
 {
     private readonly ReplicatedRuns _runs;
     private readonly DagLog _log;
     private readonly DeleteIndex _deleteIndex;
-    private IntList _deleteEntry, _deleteEnd;   // of each delete: its entry, ascending, and where its ranges end in the pool
-    private IntList _ranges;                    // from and to of each range, by places
-    private readonly Dictionary<int, int> _elementOf = [];   // of each move's spot
-    private readonly Dictionary<int, List<int>> _spotsOf = [];   // of each moved element
-    private readonly Dictionary<int, int> _shownSpot = [];   // of each moved element, at the frontier
-    private readonly BitArray _gone = new(0);   // elements deleted or void, at the frontier
+    private IntList _deleteEntry, _deleteEnd;   // For each delete, its entry number (ascending) and the end of its ranges in _ranges.
+    private IntList _ranges;                    // The first place and the exclusive end of each deleted range, in pairs.
+    private readonly Dictionary<int, int> _elementOf = [];   // Maps the destination of each move to the moved element.
+    private readonly Dictionary<int, List<int>> _spotsOf = [];   // Maps each moved element to the destinations of all its moves.
+    private readonly Dictionary<int, int> _shownSpot = [];   // Maps each moved element to its place at the latest version.
+    private readonly BitArray _gone = new(0);   // Marks the elements that are deleted or ignored at the latest version.
 
     public RunState(ReplicatedRuns runs)
     {
@@ -29,19 +32,19 @@ internal sealed class RunState
         _deleteIndex = new(Tree);
     }
 
-    /// <summary>All places, in order; shown are those at <see cref="Applied"/>.</summary>
+    /// <summary>All places in order, with their visibility at the version <see cref="Applied"/>.</summary>
     public FugueTree Tree { get; }
 
-    /// <summary>The version that the state is of.</summary>
+    /// <summary>The version up to which entries have been applied.</summary>
     public DagVersion Applied { get; private set; } = DagVersion.Empty;
 
-    /// <summary>Entries that were applied, and not taken over from before.</summary>
+    /// <summary>The number of entries applied since the state was created, loaded or last serialized.</summary>
     public int AppliedAnew { get; private set; }
 
-    /// <summary>Elements that were moved at some time.</summary>
+    /// <summary>The elements that were ever moved.</summary>
     public IEnumerable<int> MovedElements => _spotsOf.Keys;
 
-    /// <summary>Applies what came to the log since.</summary>
+    /// <summary>Applies the entries that were appended to the log since the last call.</summary>
     public void CatchUp()
     {
         var frontier = _log.FrontierVersion;
@@ -55,11 +58,11 @@ internal sealed class RunState
         else foreach (int element in touched) ShowMoved(element, counts);
     }
 
-    /// <summary>Whether other operations may count at a later version than at an earlier one.</summary>
+    /// <summary>Returns true if permissions may have changed between two versions, so that different operations may be ignored.</summary>
     public bool HasOtherAuthority(DagVersion before, DagVersion after) =>
         _runs.AuthorityFilters().Any(filter => _log.EntriesBetween(before, after, filter).Count > 0);
 
-    /// <summary>Which places are shown at a version.</summary>
+    /// <summary>Returns a bit for each place, which is set if the place is visible at the version.</summary>
     public BitArray ShownAt(DagVersion at, Func<int, bool>? counts)
     {
         var gone = new BitArray(Tree.Count);
@@ -74,10 +77,10 @@ internal sealed class RunState
         return shown;
     }
 
-    /// <summary>The element that is shown at a place: its own, or the one that a move brought there.</summary>
+    /// <summary>Returns the element that belongs to a place: the place's own element, or the moved element if the place is a move's destination.</summary>
     public int ElementAt(int place) => _elementOf.GetValueOrDefault(place, place);
 
-    /// <summary>The place where an element is, if it is shown at all.</summary>
+    /// <summary>Returns the place of an element at a version, after its moves. Does not check whether the element is visible.</summary>
     public int SpotOf(int element, DagVersion at, Func<int, bool>? counts)
     {
         if (!_spotsOf.ContainsKey(element)) return element;
@@ -87,18 +90,18 @@ internal sealed class RunState
         return Tree.TryRun(moves[^1], out int run) ? Tree.FirstOfRun(run) : throw new UnreachableException("a move without a spot");
     }
 
-    /// <summary>The maximal moves of an element at a version, in ascending order of their hashes.</summary>
+    /// <summary>Returns the moves of an element that no later move has replaced at the version, in ascending order of their hashes.</summary>
     public IReadOnlyList<int> Moves(int element, DagVersion at, Func<int, bool>? counts) =>
         _log.Cover(at, TagFilter.Of(_runs.MoveTag(IdOf(element))), counts);
 
-    /// <summary>The lasting name of a place.</summary>
+    /// <summary>Returns the stable id of a place, which is the same on every replica.</summary>
     public ElementId IdOf(int place)
     {
         int run = Tree.RunOf(place);
         return new(_log.HashOf(Tree.EntryOfRun(run)), place - Tree.FirstOfRun(run));
     }
 
-    /// <summary>What an entry made; false if that was nothing, or is not applied yet.</summary>
+    /// <summary>Finds the places that an entry created. Returns false if the entry created none or has not been applied yet.</summary>
     public bool TryMade(int entry, out int first, out int length, out bool isMove)
     {
         (first, length, isMove) = (0, 0, false);
@@ -108,16 +111,16 @@ internal sealed class RunState
         return true;
     }
 
-    /// <summary>The place with a name; false if nothing has it.</summary>
+    /// <summary>Finds the place with the given id. Returns false if there is none.</summary>
     public bool TryPlace(ElementId id, out int place)
     {
         place = -1;
         if (!_log.TryIndex(id.Entry, out int entry) || !Tree.TryRun(entry, out int run)) return false;
         place = Tree.FirstOfRun(run) + id.Offset;
-        return id.Offset >= 0 && id.Offset < Tree.EndOfRun(run) - Tree.FirstOfRun(run);   // the sum may have overflowed
+        return id.Offset >= 0 && id.Offset < Tree.EndOfRun(run) - Tree.FirstOfRun(run);   // Check the offset, because the sum may have overflowed.
     }
 
-    /// <summary>The places of which it may differ between two versions whether they are shown.</summary>
+    /// <summary>Returns the places whose visibility may differ between two versions.</summary>
     public SortedSet<int> Touched(DagVersion start, DagVersion end, DagVersion bound)
     {
         var places = new SortedSet<int>();
@@ -126,10 +129,13 @@ internal sealed class RunState
         return places;
     }
 
-    /// <summary>The entry that made a place.</summary>
+    /// <summary>Returns the number of the entry that created the place.</summary>
     public int EntryOf(int place) => Tree.EntryOfRun(Tree.RunOf(place));
 
-    /// <summary>The elements that entries insert, move or delete, each once. Many small entries can name the same long range.</summary>
+    /// <summary>
+    /// Returns the elements that the entries insert, move or delete, each once.
+    /// Ranges are merged, because many small entries can refer to the same long range.
+    /// </summary>
     public IEnumerable<int> ElementsOf(IEnumerable<int> entries)
     {
         var named = new RangeSet();
@@ -139,10 +145,10 @@ internal sealed class RunState
         }
     }
 
-    /// <summary>The delete of an element that came here first; 0 if there is none.</summary>
+    /// <summary>Returns the first entry in the local log that deletes the element, or 0 if no entry does.</summary>
     public int FirstDeleteOf(int element) => UpdatedDeleteIndex().FirstDeleteOf(element);
 
-    /// <summary>The place at which a version shows an element; -1 if it does not.</summary>
+    /// <summary>Returns the place at which a version shows the element, or -1 if the element is not visible in that version.</summary>
     public int SpotIn(Sight sight, int element)
     {
         if (!sight.Has(EntryOf(element)) || UpdatedDeleteIndex().IsDeletedIn(sight, element)) return -1;
@@ -151,10 +157,10 @@ internal sealed class RunState
         return moves.Count > 0 && Tree.TryRun(moves[ConflictWinner.Index], out int run) ? Tree.FirstOfRun(run) : element;
     }
 
-    /// <summary>Whether a place is shown at every version that has it.</summary>
+    /// <summary>Returns true if the place was never involved in a delete or move, so that it is visible in every version that contains it.</summary>
     public bool IsUntouched(int place) => FirstDeleteOf(place) == 0 && !_elementOf.ContainsKey(place) && !_spotsOf.ContainsKey(place);
 
-    /// <summary>Writes all down for <see cref="TryTake"/>; to be called where every entry counts.</summary>
+    /// <summary>Serializes the state for <see cref="TryTake"/>. Call it only if no entry can be ignored.</summary>
     public void WriteTo(JsonBuffer to)
     {
         Tree.WriteTo(to);
@@ -169,7 +175,9 @@ internal sealed class RunState
         AppliedAnew = 0;
     }
 
-    /// <summary>Takes up what was written down at a version; false if it is damaged, and then the state is good for nothing.</summary>
+    /// <summary>
+    /// Loads the state that was serialized at the given version. Returns false if the data is damaged; this instance must then be discarded.
+    /// </summary>
     public bool TryTake(ref ReadOnlySpan<byte> from, DagVersion version)
     {
         if (!Tree.TryTake(ref from)) return false;
@@ -197,7 +205,7 @@ internal sealed class RunState
         return true;
     }
 
-    // Authority has changed: what is shown at the frontier, from the facts.
+    // Recomputes the visibility of all places at the latest version, after permissions have changed.
     private void Reshow(Func<int, bool>? counts)
     {
         _shownSpot.Clear();
@@ -315,7 +323,7 @@ internal sealed class RunState
         }
     }
 
-    // By whole bytes: a small entry can delete a long range, and many can delete the same.
+    // Fills whole bytes for speed, because a small entry can delete a long range, and many entries can delete the same range.
     private static void Set(BitArray bits, int from, int to)
     {
         while (from < to && from % 8 != 0) bits[from++] = true;

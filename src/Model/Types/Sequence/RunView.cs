@@ -1,9 +1,9 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>View of a list or text at a version, as judged from a later one.</summary>
+/// <summary>The contents of a list or text at one version. The permissions known at that or a later version decide which changes are ignored.</summary>
 /// <remarks>
-/// At the frontier it reads the live order; elsewhere a <see cref="RunSnapshot"/>. A view outlives its
-/// frontier: when the log has grown, it makes itself one. Source: docs/protocol/types.md.
+/// A view of the latest version reads the current order directly. Other views use a <see cref="RunSnapshot"/>.
+/// A view stays valid when the log grows, because it then builds a snapshot. Source: docs/protocol/types.md.
 /// </remarks>
 public abstract class RunView
 {
@@ -14,7 +14,7 @@ public abstract class RunView
 
     internal RunView(ReplicatedRuns runs, DagVersion at, DagVersion from)
     {
-        // However the frontier was spelled, the live order serves it.
+        // Replace an equal version with the log's own instance, so that the view can read the current order directly.
         var frontier = runs.Scope.Log.FrontierVersion;
         (_runs, At, From) = (runs, at.Tips.SequenceEqual(frontier.Tips) ? frontier : at, from);
         _state = runs.State;
@@ -22,20 +22,20 @@ public abstract class RunView
         if (!IsLive) _snapshot = runs.SnapshotOf(this);
     }
 
-    /// <summary>The version that is shown.</summary>
+    /// <summary>The version whose contents the view shows.</summary>
     public DagVersion At { get; }
 
-    /// <summary>The version that it is judged from.</summary>
+    /// <summary>The version whose permissions decide which changes are ignored.</summary>
     public DagVersion From { get; }
 
-    /// <summary>Number of elements: items, or UTF-16 units.</summary>
+    /// <summary>The number of elements: items in a list, or UTF-16 code units in a text.</summary>
     public int Count => Snapshot is { } s ? s.Count : _state.Tree.Order.ShownCount;
 
-    /// <summary>The lasting name of the element at an index.</summary>
+    /// <summary>Returns the stable id of the element at an index.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
     public ElementId ElementAt(int index) => _state.IdOf(_state.ElementAt(PlaceAt(index)));
 
-    /// <summary>The index of an element; false if it is not shown here.</summary>
+    /// <summary>Finds the index of an element. Returns false if the element is not visible in this view.</summary>
     public bool TryIndexOf(ElementId element, out int index)
     {
         index = -1;
@@ -44,9 +44,11 @@ public abstract class RunView
         return true;
     }
 
-    /// <summary>A cursor at an index, that stays with the element before it, or with the one after it.</summary>
-    /// <param name="index">From 0 to <see cref="Count"/>.</param>
-    /// <param name="stickToNext">Whether it stays before the next element (what is typed at it comes before it) rather than after the previous one.</param>
+    /// <summary>Returns a cursor at an index. The cursor follows the element before or after it through later edits.</summary>
+    /// <param name="index">An index from 0 to <see cref="Count"/>.</param>
+    /// <param name="stickToNext">
+    /// True to stay before the next element, so that text inserted at the index appears before the cursor. False to stay after the previous element.
+    /// </param>
     public SequenceCursor CursorAt(int index, bool stickToNext = false)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
@@ -55,8 +57,8 @@ public abstract class RunView
         return index == 0 ? SequenceCursor.Start : new(ElementAt(index - 1), TreeSide.Right);
     }
 
-    /// <summary>Where a cursor is here; where its element is not shown, the index at which it would be.</summary>
-    /// <remarks>A cursor at an element that is not known here is at the start.</remarks>
+    /// <summary>Returns the index of a cursor in this view. If its element is deleted, returns the index that the element would have.</summary>
+    /// <remarks>Returns 0 if the cursor's element is unknown at this version.</remarks>
     public int IndexOf(SequenceCursor cursor)
     {
         if (cursor.Element is not { } element) return cursor.Side == TreeSide.Left ? Count : 0;
@@ -64,7 +66,7 @@ public abstract class RunView
         return ShownBefore(spot) + (cursor.Side == TreeSide.Right && IsShown(spot) ? 1 : 0);
     }
 
-    /// <summary>Where an insert between the elements at <paramref name="index"/> - 1 and <paramref name="index"/> has to hang.</summary>
+    /// <summary>Returns the tree anchor for an insert between the elements at <paramref name="index"/> - 1 and <paramref name="index"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
     public TreeAnchor AnchorAt(int index)
     {
@@ -73,22 +75,22 @@ public abstract class RunView
         return AnchorBehind(index == 0 ? -1 : PlaceAt(index - 1));
     }
 
-    /// <summary>Where an insert has to hang that is to be right behind a place, shown or not; -1 for the start.</summary>
+    /// <summary>Returns the tree anchor for an insert directly after a visible or hidden place. Pass -1 to insert at the start.</summary>
     internal TreeAnchor AnchorBehind(int left)
     {
         int next = NextKnown(left);
-        // Fugue: the left neighbour takes a right child if it has none here; else the element that follows takes a left one.
+        // Fugue's rule: attach to the right of the left neighbour if it has no right child in this version. Otherwise attach to the left of the next place.
         if (next >= 0 && HasRightChild(left)) return new(_state.IdOf(next), TreeSide.Left);
         return new(left < 0 ? null : _state.IdOf(left), TreeSide.Right);
     }
 
-    /// <summary>The names of the elements from an index on, those of one entry together where they stand together.</summary>
+    /// <summary>Returns the ids of <paramref name="count"/> elements from an index on. Adjacent elements of one insert are combined into a range.</summary>
     internal IEnumerable<ElementRange> Ranges(int index, int count)
     {
         for (int length; count > 0; index += length, count -= length)
         {
             int place = PlaceAt(index), element = _state.ElementAt(place);
-            length = element == place ? Together(index, place, count) : 1;   // what was moved stands alone
+            length = element == place ? Together(index, place, count) : 1;   // A moved element forms its own range.
             var id = _state.IdOf(element);
             yield return new(id.Entry, id.Offset, length);
         }
@@ -131,7 +133,7 @@ public abstract class RunView
 
     internal int ShownBefore(int place) => Snapshot is { } s ? s.ShownBefore(place) : _state.Tree.Order.ShownBefore(place);
 
-    // The stretches of places shown, in order.
+    // Returns the visible places in order, as ranges of consecutive place numbers.
     internal IEnumerable<(int First, int Length)> Stretches()
     {
         if (Snapshot is { } s) return (s as FlatSnapshot ?? _runs.FlatSnapshotOf(this)).Stretches();
@@ -150,7 +152,7 @@ public abstract class RunView
         return true;
     }
 
-    // Whether the place was made in the history shown.
+    // Returns true if the place was created in the history of this view's version.
     internal bool Knows(int place) =>
         Snapshot is null || _runs.Scope.Log.Includes(At, _state.Tree.EntryOfRun(_state.Tree.RunOf(place)));
 
@@ -162,7 +164,7 @@ public abstract class RunView
         return place;
     }
 
-    // In the version shown: the rest of its own run, or a run hung on it.
+    // Returns true if the place has a right child in this version: either the rest of its own run, or another run attached to it.
     private bool HasRightChild(int place)
     {
         var tree = _state.Tree;
@@ -176,14 +178,14 @@ public abstract class RunView
     }
 }
 
-/// <summary>A spot in a sequence that stays with an element when others are inserted, deleted or moved.</summary>
-/// <param name="Element">The element; null for one of the two ends.</param>
-/// <param name="Side">Left: before the element (or the end of all); right: after it (or the start of all).</param>
+/// <summary>A cursor in a list or text, which stays next to one element when other elements are inserted, deleted or moved.</summary>
+/// <param name="Element">The element, or null for the start or the end.</param>
+/// <param name="Side">Left means before the element, and right means after it. Without an element, left means the end and right means the start.</param>
 public readonly record struct SequenceCursor(ElementId? Element, TreeSide Side)
 {
-    /// <summary>Before everything.</summary>
+    /// <summary>The cursor that stays before all elements.</summary>
     public static readonly SequenceCursor Start = new(null, TreeSide.Right);
 
-    /// <summary>After everything.</summary>
+    /// <summary>The cursor that stays after all elements.</summary>
     public static readonly SequenceCursor End = new(null, TreeSide.Left);
 }

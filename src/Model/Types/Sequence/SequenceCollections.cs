@@ -2,7 +2,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>State of a list.</summary>
+/// <summary>Snapshot contents of a list: its visible items with their ids.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class SequenceCollections
 {

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Patch of a list.</summary>
+/// <summary>Undo and restore for a list.</summary>
 internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : RunPatch(sequence.View(patch.Now), patch)
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedSequence list, Patch patch)
@@ -10,11 +10,11 @@ internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : 
         return plan.Operations();
     }
 
-    /// <summary>The same for a list of keys, in which each has one place.</summary>
-    /// <param name="list">The list.</param>
-    /// <param name="patch">The patch.</param>
-    /// <param name="isKept">Whether a key must not lose its place.</param>
-    /// <param name="isWanted">Whether a key may get one.</param>
+    /// <summary>Returns the patch operations for the key list of a typed list, in which each key must appear only once.</summary>
+    /// <param name="list">The list of keys.</param>
+    /// <param name="patch">The versions to patch between.</param>
+    /// <param name="isKept">Returns true if a key must stay in the list.</param>
+    /// <param name="isWanted">Returns true if a key may be inserted again.</param>
     public static IEnumerable<Literal.Map> OfKeys(ReplicatedSequence list, Patch patch, Func<Literal, bool> isKept, Func<Literal, bool> isWanted)
     {
         var plan = new SequencePatch(list, patch);
@@ -32,7 +32,7 @@ internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : 
 
     protected override int SizeMax => Patch.OperationBytesMax;
 
-    // A short item takes its share of the room, so that no insert has too many.
+    // A short item is given a minimum size, so that the size limit also enforces the limit on items per insert.
     protected override int SizeOf(int element) => Math.Max(JsonText.Write(sequence.ItemAt(element)).Length + 1, SizeMax / SequencePayloads.ItemsMax);
 
     protected override bool AreEqual(int element, int other) => sequence.ItemAt(element).Equals(sequence.ItemAt(other));

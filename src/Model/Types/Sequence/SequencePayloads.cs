@@ -1,33 +1,34 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Payloads of a list.</summary>
+/// <summary>Builds the payloads that create and change a list.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public static class SequencePayloads
 {
-    /// <summary>Most items of one insert.</summary>
+    /// <summary>The maximum number of items in one insert.</summary>
     public const int ItemsMax = 1024;
 
-    /// <summary>A new, empty list.</summary>
+    /// <summary>Returns the payload that creates an empty list.</summary>
     public static Literal.Map Create(string seed) => NativeCreate.Of(SequenceType.Id, seed);
 
-    /// <summary>Inserts items before an index of a view.</summary>
-    /// <exception cref="ArgumentException">No items, too many, or no such index.</exception>
+    /// <summary>Returns the operation that inserts items at an index of a view.</summary>
+    /// <exception cref="ArgumentException">There are no items or too many, or the index is out of range.</exception>
     public static Literal.Map Insert(SequenceView view, int index, params ReadOnlySpan<Literal> items)
     {
         if (items.Length is 0 or > ItemsMax) throw new ArgumentException($"1 to {ItemsMax} items at a time", nameof(items));
         return Insert(view.AnchorAt(index), "items", new Literal.Array(items.ToArray()));
     }
 
-    /// <summary>Inserts items right behind an element, wherever that is by now.</summary>
-    /// <exception cref="ArgumentException">No items, or too many.</exception>
+    /// <summary>Returns the operation that inserts items directly after an element, whatever its current index is.</summary>
+    /// <remarks>The element must be the last of its insert. Otherwise the operation is rejected when it is written.</remarks>
+    /// <exception cref="ArgumentException">There are no items or too many.</exception>
     public static Literal.Map InsertBehind(ElementId element, params ReadOnlySpan<Literal> items)
     {
         if (items.Length is 0 or > ItemsMax) throw new ArgumentException($"1 to {ItemsMax} items at a time", nameof(items));
         return Insert(new TreeAnchor(element, TreeSide.Right), "items", new Literal.Array(items.ToArray()));
     }
 
-    /// <summary>Deletes elements that a view shows: one payload, or several when many entries made them.</summary>
-    /// <exception cref="ArgumentException">There are no such indices.</exception>
+    /// <summary>Returns the operations that delete a range of a view. Several operations are needed if the elements come from many inserts.</summary>
+    /// <exception cref="ArgumentException">The range is empty or outside the view.</exception>
     public static IReadOnlyList<Literal.Map> Delete(RunView view, int index, int count)
     {
         if (count < 1 || index < 0 || index > view.Count - count)
@@ -35,10 +36,10 @@ public static class SequencePayloads
         return Delete(view.Ranges(index, count));
     }
 
-    /// <summary>Deletes elements by their names, repeated or not.</summary>
+    /// <summary>Returns the operations that delete the elements with the given ids. Duplicate ids are allowed.</summary>
     public static IReadOnlyList<Literal.Map> Delete(IEnumerable<ElementId> elements) => Delete(elements.Select(e => new ElementRange(e.Entry, e.Offset, 1)));
 
-    // In ascending order; ranges that touch or overlap become one.
+    // Sorts the ranges, merges those that touch or overlap, and splits the result into payloads within the limits.
     private static List<Literal.Map> Delete(IEnumerable<ElementRange> elements)
     {
         ElementRange[] ranges = [.. elements];
@@ -70,16 +71,19 @@ public static class SequencePayloads
         }
     }
 
-    /// <summary>What several deletes delete, in as few payloads as can be.</summary>
+    /// <summary>Merges several delete operations into as few payloads as possible.</summary>
     internal static IReadOnlyList<Literal.Map> Together(IEnumerable<Literal.Map> deletes) => Delete(deletes.SelectMany(RangesOf));
 
     private static IEnumerable<ElementRange> RangesOf(Literal.Map delete) =>
         RunOperation.TryRead(delete, "") is RunOperation.Delete { Ranges: var ranges } ? ranges : throw new ArgumentException("not a delete", nameof(delete));
 
-    /// <summary>Moves one element so that it is before what a view has at an index (its <see cref="RunView.Count"/> for the end).</summary>
+    /// <summary>
+    /// Returns the operation that moves the element at <paramref name="from"/> before the element at <paramref name="before"/>.
+    /// Pass <see cref="RunView.Count"/> to move it to the end.
+    /// </summary>
     public static Literal.Map Move(SequenceView view, int from, int before) => Move(view.ElementAt(from), view.AnchorAt(before));
 
-    /// <summary>Moves one element to a place in the tree.</summary>
+    /// <summary>Returns the operation that moves an element to a tree anchor.</summary>
     public static Literal.Map Move(ElementId element, TreeAnchor to) =>
         Anchored(to, ("action", "move"), ("element", element.ToLiteral()));
 

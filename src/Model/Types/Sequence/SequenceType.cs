@@ -2,7 +2,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>The sequence, <c>hhs-actors/sequence_v1</c>.</summary>
+/// <summary>The list data type, <c>hhs-actors/sequence_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class SequenceType() : NativeType(SequenceType.Id, ["insert", "delete", "move"])
 {

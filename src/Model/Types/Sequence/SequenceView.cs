@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>A list at a version.</summary>
+/// <summary>The items of a list at one version.</summary>
 public sealed class SequenceView : RunView
 {
     private readonly ReplicatedSequence _sequence;
@@ -12,7 +12,7 @@ public sealed class SequenceView : RunView
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
     public Literal this[int index] => ItemOf(PlaceAt(index));
 
-    /// <summary>The items in order.</summary>
+    /// <summary>Returns the items in order.</summary>
     public IEnumerable<Literal> Items()
     {
         foreach (var (first, length) in Stretches())
@@ -21,7 +21,9 @@ public sealed class SequenceView : RunView
         }
     }
 
-    /// <summary>What turns the list of another version into this one: splices by ascending index of the other list.</summary>
+    /// <summary>
+    /// Returns the splices that turn the list of <paramref name="start"/> into this list, in ascending order of their indices in <paramref name="start"/>.
+    /// </summary>
     public SequenceDelta DeltaFrom(SequenceView start)
     {
         var bound = _sequence.BoundOf(start.At, At);
@@ -32,17 +34,17 @@ public sealed class SequenceView : RunView
     private Literal ItemOf(int place) => _sequence.ItemAt(State.ElementAt(place));
 }
 
-/// <summary>Difference of a list between two versions.</summary>
-/// <param name="Splices">By ascending index; apply from the last to the first, as indices are those of the old list.</param>
-/// <param name="RevisionBound">A version below which nothing differs.</param>
+/// <summary>The difference of a list between two versions.</summary>
+/// <param name="Splices">The changes, in ascending order of index. Apply them from last to first, because the indices refer to the old list.</param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 public sealed record SequenceDelta(IReadOnlyList<SequenceSplice> Splices, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>
     public override bool IsEmpty => Splices.Count == 0;
 }
 
-/// <summary>One change of a list.</summary>
-/// <param name="Index">Index in the old list.</param>
-/// <param name="Removed">How many items leave there.</param>
-/// <param name="Inserted">The items that come in their place.</param>
+/// <summary>One change to a list, which replaces a range of items.</summary>
+/// <param name="Index">The start of the range in the old list.</param>
+/// <param name="Removed">The number of items removed at that index.</param>
+/// <param name="Inserted">The items inserted at that index.</param>
 public sealed record SequenceSplice(int Index, int Removed, IReadOnlyList<Literal> Inserted);

@@ -1,13 +1,15 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Elements that one entry inserted side by side, and that are shown side by side.</summary>
-/// <param name="Entry">Number of the entry.</param>
-/// <param name="Offset">Of the first one, within what the entry inserted.</param>
-/// <param name="First">Its place.</param>
-/// <param name="Length">How many.</param>
+/// <summary>A range of elements that one entry inserted consecutively and that are still adjacent in a view.</summary>
+/// <param name="Entry">The number of the insert entry.</param>
+/// <param name="Offset">The first element's offset within the insert.</param>
+/// <param name="First">The first element's place in the tree.</param>
+/// <param name="Length">The number of elements.</param>
 internal readonly record struct ShownRun(int Entry, int Offset, int First, int Length)
 {
-    /// <summary>What a view shows in order, in as few runs as can be. What was moved is under the name that it got when it was inserted.</summary>
+    /// <summary>
+    /// Returns the visible elements of a view in order, in as few runs as possible. A moved element appears under the id of its original insert.
+    /// </summary>
     public static IEnumerable<ShownRun> Of(RunView view)
     {
         var tree = view.State.Tree;
@@ -18,11 +20,11 @@ internal readonly record struct ShownRun(int Entry, int Offset, int First, int L
             for (int place = first, count; place < first + length; place += count)
             {
                 int element = view.State.ElementAt(place);
-                // What came to be shown side by side was mostly written one after the other.
+                // Adjacent elements were usually inserted one after another, so try the next run before searching.
                 if (run + 1 < tree.RunCount && tree.FirstOfRun(run + 1) == element) run++;
                 else run = tree.RunOf(element);
                 count = element == place ? Math.Min(first + length, tree.EndOfRun(run)) - place : 1;
-                // A stretch ends where somebody inserted, also if that has been deleted since.
+                // Join ranges of the same insert. A range is split wherever something was inserted, even if that was deleted later.
                 if (open.Length > 0 && element == open.First + open.Length && element > tree.FirstOfRun(run))
                 {
                     open = open with { Length = open.Length + count };

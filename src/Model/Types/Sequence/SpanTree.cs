@@ -2,26 +2,27 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Order-statistics tree (AVL) over spans of positions, some of them shown and some hidden.</summary>
+/// <summary>An order-statistics tree (AVL) over spans of visible and hidden positions.</summary>
 /// <remarks>
-/// A *span* is a stretch of consecutive numbers that are also consecutive in the order and alike in being shown. Spans hang
-/// in a height-balanced tree (AVL) with sums, so numbers and indices are found from one another in O(log spans). Spans are
-/// split and extended, never removed. Each position knows its span: a split relabels the smaller half, hence each position
-/// at most log n times. What is hidden or shown is summed up when somebody asks, all at once if it is much.
+/// <para>A span is a range of consecutive position numbers that are also adjacent in the order and have the same visibility.
+/// Each tree node holds one span and the counts of its subtree, so converting between a position and its index costs O(log spans).</para>
+/// <para>Spans are split and extended, but never removed. Each position stores its span.
+/// A split relabels the smaller half, so a position is relabelled at most log n times.
+/// After visibility changes, the counts are updated at the next query, in one pass if many spans changed.</para>
 /// </remarks>
 internal sealed class SpanTree
 {
-    private Node[] _nodes = new Node[16];   // node 0 is "none": all its sums are zero
+    private Node[] _nodes = new Node[16];   // Node 0 means "no node", and all its counts are zero.
     private int[] _spanOf = new int[16];
     private int _nodeCount = 1;
     private int _root;
-    private readonly List<int> _turned = [];   // spans whose positions were hidden or shown, and are not summed up yet
+    private readonly List<int> _turned = [];   // The spans whose visibility changed since the counts were last updated.
 
     private struct Node
     {
         public int Left, Right, Parent;
         public int First, Length;
-        public int Shown, Total;   // sums over the subtree
+        public int Shown, Total;   // The numbers of visible positions and of all positions in the subtree.
         public sbyte Height;
         public bool IsHidden;
     }
@@ -42,17 +43,17 @@ internal sealed class SpanTree
     /// <summary>Number of spans.</summary>
     public int SpanCount => _nodeCount - 1;
 
-    /// <summary>The first position in the order; -1 if there is none.</summary>
+    /// <summary>The first position in the order, or -1 if the tree is empty.</summary>
     public int First => _root == 0 ? -1 : _nodes[Leftmost(_root)].First;
 
-    /// <summary>Puts new positions, shown, before all others.</summary>
+    /// <summary>Inserts new visible positions before all others.</summary>
     public void AddFirst(int first, int length)
     {
         if (_root == 0) _root = NewNode(first, length, false);
         else AttachBefore(Leftmost(_root), NewNode(first, length, false));
     }
 
-    /// <summary>Puts new positions, shown, directly after one.</summary>
+    /// <summary>Inserts new visible positions directly after <paramref name="position"/>.</summary>
     public void AddAfter(int position, int first, int length)
     {
         int span = _spanOf[position];
@@ -63,7 +64,7 @@ internal sealed class SpanTree
         }
         else if (end == first && !_nodes[span].IsHidden)
         {
-            // Typing: the next character continues the span of the one before.
+            // Fast path for typing: the new character extends the span of the previous character.
             Label(first, length, span);
             _nodes[span].Length += length;
             FixUp(span);
@@ -74,14 +75,14 @@ internal sealed class SpanTree
         }
     }
 
-    /// <summary>Puts new positions, shown, directly before one.</summary>
+    /// <summary>Inserts new visible positions directly before <paramref name="position"/>.</summary>
     public void AddBefore(int position, int first, int length) =>
         AttachBefore(SplitBefore(position), NewNode(first, length, false));
 
-    /// <summary>Whether a position is shown.</summary>
+    /// <summary>Returns true if the position is visible.</summary>
     public bool IsShown(int position) => !_nodes[_spanOf[position]].IsHidden;
 
-    /// <summary>Shows or hides the positions from a number up to, not including, another.</summary>
+    /// <summary>Shows or hides the positions numbered from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.</summary>
     public void SetShown(int from, int to, bool shown)
     {
         while (from < to)
@@ -103,7 +104,7 @@ internal sealed class SpanTree
         }
     }
 
-    /// <summary>The shown position at an index among those shown.</summary>
+    /// <summary>Returns the position at an index, counting only visible positions.</summary>
     public int ShownAt(int index)
     {
         SumUp();
@@ -124,10 +125,12 @@ internal sealed class SpanTree
         }
     }
 
-    /// <summary>Up to which number the positions from one on follow each other, and are shown or hidden alike.</summary>
+    /// <summary>
+    /// Returns the exclusive end of the span that contains the position. Up to that number, positions are adjacent and have the same visibility.
+    /// </summary>
     public int EndOfSpan(int position) => _nodes[_spanOf[position]].First + _nodes[_spanOf[position]].Length;
 
-    /// <summary>How many shown positions come before one.</summary>
+    /// <summary>Returns the number of visible positions before the given position.</summary>
     public int ShownBefore(int position)
     {
         SumUp();
@@ -140,7 +143,7 @@ internal sealed class SpanTree
         return count;
     }
 
-    /// <summary>How many positions come before one.</summary>
+    /// <summary>Returns the number of visible and hidden positions before the given position.</summary>
     public int Before(int position)
     {
         int span = _spanOf[position];
@@ -152,7 +155,7 @@ internal sealed class SpanTree
         return count;
     }
 
-    /// <summary>The position after one in the order, shown or not; -1 at the end.</summary>
+    /// <summary>Returns the next position in the order, visible or hidden, or -1 at the end.</summary>
     public int Next(int position)
     {
         int span = _spanOf[position];
@@ -161,7 +164,7 @@ internal sealed class SpanTree
         return next == 0 ? -1 : _nodes[next].First;
     }
 
-    /// <summary>The position before one in the order, shown or not; -1 at the start.</summary>
+    /// <summary>Returns the previous position in the order, visible or hidden, or -1 at the start.</summary>
     public int Previous(int position)
     {
         int span = _spanOf[position];
@@ -170,14 +173,14 @@ internal sealed class SpanTree
         return previous == 0 ? -1 : _nodes[previous].First + _nodes[previous].Length - 1;
     }
 
-    /// <summary>The spans in order.</summary>
+    /// <summary>Returns the spans in order.</summary>
     public IEnumerable<(int First, int Length, bool IsShown)> Spans()
     {
         for (int node = _root == 0 ? 0 : Leftmost(_root); node != 0; node = NextSpan(node))
             yield return (_nodes[node].First, _nodes[node].Length, !_nodes[node].IsHidden);
     }
 
-    /// <summary>Writes the spans down in order for <see cref="TryTake"/>.</summary>
+    /// <summary>Serializes the spans in order, for <see cref="TryTake"/>.</summary>
     public void WriteTo(JsonBuffer to)
     {
         RunIndex.Write(SpanCount, to);
@@ -188,7 +191,9 @@ internal sealed class SpanTree
         }
     }
 
-    /// <summary>Takes up spans that were written down, into a tree that is empty; false if they are not all positions up to the count.</summary>
+    /// <summary>
+    /// Loads serialized spans into this empty tree. Returns false unless they cover each position below <paramref name="count"/> exactly once.
+    /// </summary>
     public bool TryTake(ref ReadOnlySpan<byte> from, int count)
     {
         if (!Varint.TryTake(ref from, out int spans) || spans > count) return false;
@@ -208,7 +213,7 @@ internal sealed class SpanTree
         return total == count;
     }
 
-    // The nodes are in the order of their spans: the middle one is the root of the others.
+    // Builds a balanced subtree from nodes that are numbered in span order, and returns its root, which is the middle node.
     private int Balance(int from, int to)
     {
         if (from > to) return 0;
@@ -236,7 +241,7 @@ internal sealed class SpanTree
         Update(node);
     }
 
-    // The span that begins at the position, split off if need be.
+    // Returns the span that starts at the position, splitting an existing span if necessary.
     private int SplitBefore(int position)
     {
         int span = _spanOf[position];
@@ -332,7 +337,7 @@ internal sealed class SpanTree
         return parent;
     }
 
-    // From a node whose subtree changed up to the root: sums, heights, and the one rotation that balance may need.
+    // Updates the counts and heights from a changed node up to the root, and rotates where the tree is out of balance.
     private void FixUp(int node)
     {
         while (node != 0)
@@ -354,7 +359,7 @@ internal sealed class SpanTree
         }
     }
 
-    // Lifts a child above its parent; answers the child.
+    // Rotates a child above its parent, and returns the child.
     private int Rotate(int parent, int child)
     {
         int grand = _nodes[parent].Parent;

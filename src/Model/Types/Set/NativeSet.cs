@@ -5,7 +5,10 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>One set of ours: what is in it follows the rules of the original's set, who may write and how is as in all our types.</summary>
+/// <summary>
+/// A replicated set of the type <c>hhs-actors/set_v1</c>. Membership follows the rules of the TypeScript version's set.
+/// Signatures and permissions work as in the other types of this library.
+/// </summary>
 /// <remarks>Source: docs/protocol/sets.md.</remarks>
 [EditorBrowsable(Never)] public sealed class NativeSet : GuardedObject, IConflictView
 {
@@ -15,7 +18,9 @@ namespace Hhs.Model.Types.Set;
     /// <inheritdoc/>
     public override string TypeId => NativeSetType.Id;
 
-    /// <summary>What is in it: views, options, nested objects. Its operations are bare: to write, sign them here.</summary>
+    /// <summary>
+    /// The set's contents: its views, options and nested objects. Its operations are unsigned, so sign them with this <see cref="NativeSet"/> before writing.
+    /// </summary>
     public ReplicatedSet Elements { get; }
 
     /// <inheritdoc/>

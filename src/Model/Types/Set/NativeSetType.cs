@@ -3,7 +3,10 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Our own set, <c>hhs-actors/set_v1</c>: like the original's, with operations that are told apart.</summary>
+/// <summary>
+/// The set data type of this library, <c>hhs-actors/set_v1</c>.
+/// Unlike in the TypeScript version's set, equal operations by different writers stay separate entries.
+/// </summary>
 /// <remarks>Source: docs/protocol/sets.md.</remarks>
 public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "delete", "update"],
 [
@@ -18,7 +21,7 @@ public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "dele
     /// <inheritdoc/>
     public override TypeDescription Description => OfSets;
 
-    /// <summary>Description of both types of set: they differ for originals alone.</summary>
+    /// <summary>The description that both set types share. They differ only in whether the TypeScript version can read them.</summary>
     internal static readonly TypeDescription OfSets = new("set", "a set")
     {
         Create = made => SetPayloads.Create(new SetOptions

@@ -7,40 +7,50 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>One replicated set: what may be done to it, and how its operations are indexed.</summary>
+/// <summary>A replicated set of values or nested objects. This class validates and indexes the set's operations.</summary>
 /// <remarks>
-/// Concurrent plain add and delete: the add wins. A barrier delete voids every add concurrent with it; a barrier add
-/// brings its element back in every version concurrent with it. Source: docs/protocol/sets.md.
+/// If a plain add and a plain delete are concurrent, the add wins.
+/// A "barrier" operation wins over concurrent operations: a barrier delete cancels every concurrent add, and a barrier add makes its
+/// element present in every concurrent version. Source: docs/protocol/sets.md.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ReplicatedSet : ReplicatedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];
     private readonly NativeSet? _owner;
 
-    /// <summary>Opens a set of the original's type, or the elements of one of ours, which sees to the authority itself.</summary>
+    /// <summary>
+    /// Opens a set of the TypeScript version's type, or the contents of a <see cref="NativeSet"/>.
+    /// In the second case, <paramref name="owner"/> checks the permissions.
+    /// </summary>
     internal ReplicatedSet(ObjectScope scope, SetCreate create, NativeSet? owner = null) : base(scope)
     {
         (Create, _owner) = (create, owner);
         if (owner is null && create.Authority is { } rules) Authority = new(this, rules, isBound: false);
     }
 
-    /// <summary>The set that an object is, of the original's type or of ours; null if it is none.</summary>
+    /// <summary>Returns the set behind an object of either set type, or null if the object is not a set.</summary>
     public static ReplicatedSet? In(ReplicatedObject? obj) => obj as ReplicatedSet ?? (obj as NativeSet)?.Elements;
 
     /// <inheritdoc/>
     public override string TypeId => _owner?.TypeId ?? SetType.Id;
 
-    /// <summary>What the create payload says.</summary>
+    /// <summary>The options from the set's create payload.</summary>
     public SetCreate Create { get; }
 
-    /// <summary>Who may do what; null where anybody may do anything, unsigned. Updates of nested objects are free, as in the original.</summary>
+    /// <summary>
+    /// The set's permissions, or null if this class checks no signatures or permissions.
+    /// As in the TypeScript version, updates of nested objects need no permission.
+    /// </summary>
     public ObjectAuthority? Authority { get; }
 
     /// <inheritdoc/>
     public override IReadOnlyList<ContentHash> References => Authority?.References ?? [];
 
-    /// <summary>Hash by which the set knows an element: that of its canonical text, in the spelling of the set's rules.</summary>
-    /// <remarks>Where originals of all versions can write, a text with a control character may be there as another one has spelled it.</remarks>
+    /// <summary>Returns the hash that identifies an element in this set: the hash of its canonical JSON under the set's rules.</summary>
+    /// <remarks>
+    /// Releases of the TypeScript version escape control characters differently.
+    /// If all of them can write to the set, an element may be present under either hash, and that hash is returned.
+    /// </remarks>
     public ContentHash HashOf(Literal element)
     {
         var names = NamesOf(element);
@@ -49,7 +59,7 @@ namespace Hhs.Model.Types.Set;
         return names.Where(name => IsHere(name.ToString()) && now.HasByHash(name)).DefaultIfEmpty(names[0]).First();
     }
 
-    /// <summary>Hashes that an element can have here: first the one by the rules that the set follows.</summary>
+    /// <summary>Returns the hashes that an element can have in this set. The hash under the set's own rules comes first.</summary>
     internal IReadOnlyList<ContentHash> NamesOf(Literal element)
     {
         if (!IsOfAllVersions || !TwoTexts.Of(element).HasFlag(TextDifference.Escapes)) return [NameOf(element)];
@@ -57,33 +67,39 @@ namespace Hhs.Model.Types.Set;
         return [NameOf(element), CanonicalJson.Hash(element, other)];
     }
 
-    // Of what is being judged, as its entry spells it: so all replicas name it alike, whatever rules they assume.
+    // While an entry is validated, hash the element in that entry's own JSON spelling. All replicas then compute the same hash, whichever rules they assume.
     private ContentHash NameOf(Literal element) => CanonicalJson.Hash(element, IsOfAllVersions && Scope.Judged is { } judged ? judged : Scope.Rules.Spelling);
 
-    /// <summary>Whether originals of all versions can share the set: nothing in it differs between them but the spelling of texts.</summary>
+    /// <summary>True if all releases of the TypeScript version can share the set, because they differ for it only in how they escape strings.</summary>
     internal bool IsOfAllVersions => Authority is null && !Create.SupportBarrierDelete && Scope.Rules != RuleSet.Ours;
 
-    /// <summary>Whether each delete has to be a barrier.</summary>
+    /// <summary>True if every delete must be a barrier, which wins over concurrent adds.</summary>
     internal bool HasBarrierDeletesOnly => Create.SupportBarrierDelete && Scope.Rules.JudgesBarrierDeletesByVersion;
 
-    /// <summary>A delete that the set takes. Until its rules are found it is a barrier where the set has them: that fits all.</summary>
+    /// <summary>
+    /// Returns a delete operation that this set accepts.
+    /// If the set supports barrier deletes and its rule set is not yet known, the delete is a barrier, because every rule set accepts that.
+    /// </summary>
     internal Literal.Map DeleteOf(ContentHash element, bool barrier = false)
     {
         if (!Create.SupportBarrierDelete) return SetPayloads.Delete(element, barrier ? true : null);
         return SetPayloads.Delete(element, barrier || HasBarrierDeletesOnly || !Scope.AreRulesFound);
     }
 
-    /// <summary>What the set holds at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the set's contents at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public SetView View(DagVersion at, DagVersion from) => new(this, at, from);
 
-    /// <summary>What the set holds at a version, as known at that version.</summary>
+    /// <summary>Returns the set's contents at a version, under the permissions known at that version.</summary>
     public SetView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>
     public override SetDelta Delta(DagVersion start, DagVersion end) => SetDelta.Between(this, start, end);
 
     /// <inheritdoc/>
-    /// <remarks>Membership has its own rule, so these are those of the nested objects that are present.</remarks>
+    /// <remarks>Membership itself never conflicts, so the result contains only the conflicts of the nested objects in the set.</remarks>
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from) => Create.ContentType is null ? []
         : [.. View(at, from).ElementHashes().SelectMany(id => TryGetChild(id, out var child) ? Conflict.Within(child, at, from) : [])];
 
@@ -128,7 +144,7 @@ namespace Hhs.Model.Types.Set;
     {
         if (payload.Text("action") == "update") return base.RulesToldBy(payload, prevEntryHashes);
         if (Authority is not null) return Authority.RulesToldBy(payload, prevEntryHashes);
-        // Only the original at d3c0937 wrote a delete without a barrier where there are such.
+        // Only the TypeScript version at commit d3c0937 wrote plain deletes in a set that supports barrier deletes.
         bool isPlainDelete = payload.Text("action") == "delete" && payload["barrier"] != Literal.Boolean.True;
         return Create.SupportBarrierDelete && isPlainDelete ? RuleSet.D3c0937 : null;
     }
@@ -171,8 +187,8 @@ namespace Hhs.Model.Types.Set;
         return Authority?.Check(payload, at) ?? Verdict.Valid;
     }
 
-    // The original admits any nested create payload and fails while applying it, so an invalid one is
-    // never in an honest log and can be refused here.
+    // The TypeScript version accepts any nested create payload and fails later, while applying it.
+    // An invalid payload therefore never appears in an honest log, and can be rejected here.
     private Reject? CheckNestedCreate(string contentType, Literal element)
     {
         if (!Scope.Types.TryGet(contentType, out var type)) return new(RejectCode.Unsupported, $"unknown content type '{Reject.Excerpt(contentType)}'");
@@ -199,7 +215,7 @@ namespace Hhs.Model.Types.Set;
         if (!UpdateFormat.Accepts(payload)) return Invalid(UpdateFormat.Refusal(payload, "an update has a field missing, unknown or out of bounds"));
         if (Create.ContentType is null) return Invalid("an update needs a set of nested objects");
         string named = payload.Text("elementHash")!;
-        if (Scope.Held is not null) return new Verdict.Waiting(Dependency.OnEntry(Id));   // nested objects are not in a part
+        if (Scope.Held is not null) return new Verdict.Waiting(Dependency.OnEntry(Id));   // A partial copy has no nested objects.
         if (!Create.AcceptUpdateForDeleted && !View(at).HasByTagValue(named)) return Invalid($"element '{Reject.Excerpt(named)}' does not exist in the set");
         if (!ContentHash.TryParse(named, out var id)) return Invalid($"'{Reject.Excerpt(named)}' is not the id of a nested object");
         if (TryGetChild(id, out var child))
@@ -208,15 +224,16 @@ namespace Hhs.Model.Types.Set;
             return inner is Verdict.Refused(var why) ? why with { Detail = $"nested element update rejected: {why.Detail}" } : inner;
         }
 
-        // Only with acceptUpdateForDeleted: the child may be made by an entry that is concurrent and not here yet. The
-        // original's verdict flips when it arrives, so until then there is none.
+        // This point is reached only with acceptUpdateForDeleted. A concurrent entry that has not arrived yet may create the nested object.
+        // The TypeScript version changes its verdict when that entry arrives, so wait for it.
         return Scope.Log.Contains(id) ? Invalid($"'{Reject.Excerpt(named)}' is not a nested object of this set") : new Verdict.Waiting(Dependency.OnEntry(id));
     }
 
-    // What is not in a part is judged by those who have it, and comes with the next state.
+    // Returns false if the element is outside a partial copy's range.
+    // Full copies validate operations on such an element, and the next snapshot includes the result.
     private bool IsHere(string element) => Scope.Held?.Has(Scope.Tag(ElementsKey, element)) ?? true;
 
-    /// <summary>The nested object with an id, if an entry of this set made it.</summary>
+    /// <summary>Gets the nested object with the given id. Returns false if no entry of this set created it.</summary>
     public bool TryGetChild(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child)
     {
         if (_children.TryGetValue(id, out child)) return true;
@@ -234,15 +251,15 @@ namespace Hhs.Model.Types.Set;
     protected override IEnumerable<Tag> DescribeCreate() =>
         Create.InitialElements.Select(NameOf).Distinct().Select(element => new Tag(ElementsKey, element));
 
-    // The original's index keys, and one that is ours: `deletes` marks the entries that take an element away, so that a
-    // view need not read any payload.
+    // Returns the same index tags as the TypeScript version, plus `deletes`.
+    // That tag marks the entries that remove an element, so that a view need not read any payload.
     /// <inheritdoc/>
     public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) =>
-        // Most entries of long histories are such, and an iterator takes longer than what it says about them.
+        // Fast path for plain adds, which are most entries of a long history. An iterator would cost more than the tag itself.
         Authority is null && Create.ContentType is null && payload.Text("action") == "add" && !payload.Has("barrier")
             ? new Tag[] { ElementTag(payload, entry) } : DescribeAny(payload, entry);
 
-    // What a part begins with has the name of its element.
+    // An entry that a partial copy rebuilt from its snapshot uses the element's hash as its own hash.
     private Tag ElementTag(Literal.Map add, ContentHash entry)
     {
         if (Create.ContentType is not null) return new(ElementsKey, entry);
@@ -278,7 +295,7 @@ namespace Hhs.Model.Types.Set;
     }
 
     /// <inheritdoc/>
-    /// <remarks>The element itself, or the id of a nested object.</remarks>
+    /// <remarks>The argument of <c>has</c> and <c>lacks</c> is the element itself, or the id of a nested object.</remarks>
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind switch
     {
         "has" or "lacks" when Create.ContentType is not null => ChildCondition(kind == "has", argument),
@@ -287,12 +304,15 @@ namespace Hhs.Model.Types.Set;
         _ => ElementConditions.Of(kind, argument, Falsifies(Scope.Rules.Spelling), Scope.Rules.Spelling)?.On((version, from) => View(version, from).HasByHash),
     };
 
-    /// <summary>Whether an operation could falsify that an element is in a set (wanted), or is not in it.</summary>
+    /// <summary>
+    /// Returns a test for whether an operation could make a membership condition false.
+    /// The test's third argument is true for <c>has</c> and false for <c>lacks</c>.
+    /// </summary>
     internal static Func<Literal.Map, Literal, bool, bool> Falsifies(Spelling spelling) => (operation, element, wanted) => wanted
         ? operation.Text("action") == "delete" && operation.Text("elementHash") == CanonicalJson.Hash(element, spelling).ToString()
         : operation.Text("action") == "add" && element.Equals(operation["element"]);
 
-    // The id of a nested object that an add makes is not known from its payload.
+    // An add's payload does not reveal the id of the nested object that it creates, so any add may make "lacks" false.
     private Condition? ChildCondition(bool wanted, Literal argument)
     {
         if (argument is not Literal.String text || !ContentHash.TryParse(text.Value, out var id)) return null;
@@ -305,7 +325,7 @@ namespace Hhs.Model.Types.Set;
             : operation.Text("action") == "add");
     }
 
-    /// <summary>Why an operation is no add or delete of a literal; null if it is one.</summary>
+    /// <summary>Returns the reason why an operation is not a well-formed add or delete of a value, or null if it is.</summary>
     internal static Reject? CheckFormat(Literal.Map operation) => AddFormat.Accepts(operation) || DeleteFormat.Accepts(operation) ? null
         : Invalid("a set takes add, with an element, and delete, with the hash of one");
 
@@ -324,13 +344,13 @@ namespace Hhs.Model.Types.Set;
         return child.Describe((Literal.Map)payload["updatePayload"]!, entry).Select(tag => InnerTag(id, tag));
     }
 
-    /// <summary>Tag key of the element that an entry adds or deletes.</summary>
+    /// <summary>The key of the index tag that names the element that an entry adds or deletes.</summary>
     public const string ElementsKey = "elmts";
 
-    /// <summary>Tag key of the element that an entry deletes.</summary>
+    /// <summary>The key of the index tag that names the element that an entry deletes.</summary>
     public const string DeletesKey = "deletes";
 
-    /// <summary>Tag key of the nested object that an entry makes or changes.</summary>
+    /// <summary>The key of the index tag that names the nested object that an entry creates or changes.</summary>
     internal const string ChildrenKey = "inner-elmts";
 
     internal static readonly Tag BarrierTag = new("barrier", "t");

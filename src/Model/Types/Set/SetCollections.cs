@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>State of a set: its elements, and the collections of nested objects.</summary>
+/// <summary>Snapshot contents of a set: its elements, and the collections of its nested objects.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal sealed class SetCollections
 {
@@ -23,7 +23,7 @@ internal sealed class SetCollections
         IEnumerable<StateCollection> OfChild(ContentHash id) => set.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
 
-    /// <summary>Those that may differ from an earlier version's.</summary>
+    /// <summary>Returns the collections that may have changed since the version <paramref name="before"/>.</summary>
     public static IEnumerable<StateCollection> Since(ReplicatedSet set, DagVersion before, DagVersion at)
     {
         SetCollections now = new(set, at), then = new(set, before);
@@ -48,7 +48,8 @@ internal sealed class SetCollections
         }
     }
 
-    // In the order in which their payloads were stored: in any other, each costs as much to read as its neighbours together.
+    // Returns the elements in the storage order of their payloads.
+    // In any other order, each payload costs as much to read as all its stored neighbours together.
     private List<(int Entry, ContentHash Element)> Present()
     {
         var present = new List<(int Entry, ContentHash Element)>();
@@ -68,7 +69,7 @@ internal sealed class SetCollections
 
     private StateItem? Find(ContentHash element) => _view.AddOf(element) is { } entry ? ItemOf(element, entry) : null;
 
-    // Membership can differ only by an entry above the revision bound: see SetDelta.
+    // Only an entry after the revision bound can change membership. See SetDelta.Between.
     private IEnumerable<ContentHash> Touched(DagVersion before, string key) => _set.Scope.EntriesSince(_set.Authority, before, _at, key)
         .SelectMany(entry => _set.Scope.TagsOf(entry, key)).Select(tag => tag.ValueAsHash).OfType<ContentHash>().Distinct();
 }

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Create payload of a set, the original's or ours.</summary>
+/// <summary>The parsed create payload of a set, for both <c>hhs/set_v1</c> and <c>hhs-actors/set_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/sets.md#create-payloads.</remarks>
 [EditorBrowsable(Never)] public sealed class SetCreate
 {
@@ -18,34 +18,34 @@ namespace Hhs.Model.Types.Set;
         InitialElements = payload["initialElements"] is Literal.Array initial ? initial.Items.ToArray() : [];
     }
 
-    /// <summary>The payload itself.</summary>
+    /// <summary>The raw create payload.</summary>
     public Literal.Map Payload { get; }
 
-    /// <summary>Type id of the nested objects that are the set's elements; null for a set of literals.</summary>
+    /// <summary>The type id of the nested objects that are the set's elements, or null for a set of plain values.</summary>
     public string? ContentType { get; }
 
-    /// <summary>Who may do what; null for a set that anybody may write to.</summary>
+    /// <summary>The set's permission rules, or null if anybody may write to it.</summary>
     public AuthorityRules? Authority { get; }
 
-    /// <summary>Whether an element that is present may be added again (default true).</summary>
+    /// <summary>True if an element that is already present may be added again. The default is true.</summary>
     public bool AcceptRedundantAdd { get; }
 
-    /// <summary>Whether an element that is absent may be deleted.</summary>
+    /// <summary>True if an absent element may be deleted.</summary>
     public bool AcceptRedundantDelete { get; }
 
-    /// <summary>Whether a nested object may be updated when it is not present (default false).</summary>
+    /// <summary>True if a nested object may be updated while it is not in the set. The default is false.</summary>
     public bool AcceptUpdateForDeleted { get; }
 
-    /// <summary>Whether an add can be a barrier: present again in every version concurrent with it.</summary>
+    /// <summary>True if an add can be a barrier, which makes its element present in every concurrent version.</summary>
     public bool SupportBarrierAdd { get; }
 
-    /// <summary>Whether a delete can be a barrier: it voids every add concurrent with it.</summary>
+    /// <summary>True if a delete can be a barrier, which cancels every concurrent add.</summary>
     public bool SupportBarrierDelete { get; }
 
-    /// <summary>The elements that the set begins with; in the original strings.</summary>
+    /// <summary>The set's initial elements. The TypeScript version's set allows only strings.</summary>
     public IReadOnlyList<Literal> InitialElements { get; }
 
-    /// <summary>Reads a create payload; null and the reason when it is invalid.</summary>
+    /// <summary>Reads the create payload of an <c>hhs/set_v1</c> set. Returns null and sets <paramref name="why"/> if the payload is invalid.</summary>
     public static SetCreate? TryRead(Literal literal, ObjectScope? parent, out Reject why)
     {
         why = Check(literal, parent) is { } detail ? new(RejectCode.InvalidOperation, detail) : default;
@@ -54,10 +54,10 @@ namespace Hhs.Model.Types.Set;
         return new(map, map.Text("capabilityRef") is { } reference ? RulesOf(reference, (Literal.Map)map["capRequirements"]!) : null);
     }
 
-    /// <summary>Reads the create payload of a set of ours, which has passed its type's check.</summary>
+    /// <summary>Reads the create payload of an <c>hhs-actors/set_v1</c> set. The payload must already be validated.</summary>
     internal static SetCreate OfOurs(Literal.Map create) => new(create, AuthorityRules.Read(create));
 
-    // The rules of docs/protocol/sets.md#create-payloads.
+    // Returns the reason why a create payload is invalid, or null. Source: docs/protocol/sets.md#create-payloads.
     private static string? Check(Literal literal, ObjectScope? parent)
     {
         var required = ((literal as Literal.Map)?["capRequirements"] as Literal.Map)?.Entries.ToArray().Select(each => each.Key) ?? [];
@@ -73,7 +73,7 @@ namespace Hhs.Model.Types.Set;
         return requirements.Has("add") || requirements.Has("delete") ? null : "a permissioned set must require a capability for add or delete";
     }
 
-    /// <summary>Why the options do not go together; null if they do.</summary>
+    /// <summary>Returns the reason why the options contradict each other, or null if they are compatible.</summary>
     internal static string? CheckOptions(Literal.Map map)
     {
         bool nests = map.Has("contentType");
@@ -83,7 +83,8 @@ namespace Hhs.Model.Types.Set;
         return IsTrue(map, "supportBarrierAdd") && IsTrue(map, "supportBarrierDelete") ? "supportBarrierAdd and supportBarrierDelete exclude each other" : null;
     }
 
-    // docs/protocol/sets.md#create-payloads: in the original the four settings are one map, two of them requirements by operation.
+    // The TypeScript version stores four permission settings in one map. Two of them name the permissions required for add and delete.
+    // Source: docs/protocol/sets.md#create-payloads.
     private static AuthorityRules RulesOf(string reference, Literal.Map settings)
     {
         var requirements = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -98,10 +99,10 @@ namespace Hhs.Model.Types.Set;
 
     private static bool IsTrue(Literal.Map map, string name) => map[name] == Literal.Boolean.True;
 
-    /// <summary>Most elements that a set can begin with.</summary>
+    /// <summary>The maximum number of initial elements.</summary>
     public const int InitialElementsMax = 1024;
 
-    /// <summary>The options that the two types of set write alike.</summary>
+    /// <summary>The option fields that have the same format in both set types.</summary>
     internal static readonly (string Name, bool Required, Func<Literal, bool> Check)[] OptionFields =
     [
         ("contentType", false, PayloadFormat.Text(128)),

@@ -1,11 +1,11 @@
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Difference of a set between two versions; all lists in ordinal order.</summary>
-/// <param name="Added">Hashes of the elements that are present at the end and were not at the start.</param>
-/// <param name="Removed">Hashes of the elements that were present at the start and are not at the end.</param>
-/// <param name="Voided">Entries of both versions that counted at the start and do not at the end: their author's capability was gone.</param>
-/// <param name="Revived">Entries of both versions that did not count at the start and do at the end.</param>
-/// <param name="RevisionBound">A version below which nothing can have changed.</param>
+/// <summary>The difference of a set between two versions. All lists are in ordinal order.</summary>
+/// <param name="Added">The hashes of the elements that only the end version contains.</param>
+/// <param name="Removed">The hashes of the elements that only the start version contains.</param>
+/// <param name="Voided">The entries in both versions that apply at the start but are ignored at the end, because their author lost a permission.</param>
+/// <param name="Revived">The entries in both versions that are ignored at the start but apply at the end.</param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 [EditorBrowsable(Never)] public sealed record SetDelta(
     IReadOnlyList<ContentHash> Added, IReadOnlyList<ContentHash> Removed,
     IReadOnlyList<ContentHash> Voided, IReadOnlyList<ContentHash> Revived, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
@@ -13,10 +13,10 @@ namespace Hhs.Model.Types.Set;
     /// <inheritdoc/>
     public override bool IsEmpty => Added.Count + Removed.Count + Voided.Count + Revived.Count == 0;
 
-    /// <summary>Compares two versions, looking only at what lies above their revision bound.</summary>
+    /// <summary>Compares two versions of a set, reading only the entries after their revision bound.</summary>
     /// <remarks>
-    /// An element's membership can differ only if an entry about it is in one history and not in the other, or counts in one view
-    /// and not in the other: both kinds lie above the bound.
+    /// An element's membership can differ only if an entry about it is in just one of the two histories, or is ignored in just one of the
+    /// two views. Both kinds of entry come after the bound.
     /// </remarks>
     public static SetDelta Between(ReplicatedSet set, DagVersion start, DagVersion end)
     {

@@ -2,17 +2,20 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Options of a new set, of the original's type or of ours; the defaults are those of the original's API.</summary>
-/// <remarks>Options left null are not written, since a written default gives the set another id. Source: docs/protocol/sets.md#create-payloads.</remarks>
+/// <summary>The options of a new set of either set type. The defaults match the API of the TypeScript version.</summary>
+/// <remarks>
+/// Null options are omitted from the payload, because writing a default value would give the set a different id.
+/// Source: docs/protocol/sets.md#create-payloads.
+/// </remarks>
 public sealed record SetOptions
 {
-    /// <summary>Any text of at most 1024 UTF-16 units; sets with equal options and seed are the same object.</summary>
+    /// <summary>Any text of at most 1024 UTF-16 code units. Sets with equal options and an equal seed are the same object.</summary>
     public required string Seed { get; init; }
 
-    /// <summary>Elements that the set begins with, at most 1024.</summary>
+    /// <summary>The initial elements, at most 1024.</summary>
     public IReadOnlyList<string> InitialElements { get; init; } = [];
 
-    /// <summary>Type id of nested objects; null for a set of literals.</summary>
+    /// <summary>The type id of the nested objects, or null for a set of plain values.</summary>
     public string? ContentType { get; init; }
 
     /// <summary>Whether an absent element may be deleted.</summary>
@@ -24,12 +27,14 @@ public sealed record SetOptions
     /// <summary>Whether a nested object may be updated when it is not present.</summary>
     public bool AcceptUpdateForDeleted { get; init; }
 
-    /// <summary>Whether adds can be barriers.</summary>
+    /// <summary>Whether an add can be a barrier, which wins over concurrent operations.</summary>
     public bool? SupportBarrierAdd { get; init; }
 
-    /// <summary>Whether deletes can be barriers.</summary>
+    /// <summary>Whether a delete can be a barrier, which wins over concurrent adds.</summary>
     public bool? SupportBarrierDelete { get; init; }
 
-    /// <summary>Who may do what (operations <c>add</c> and <c>delete</c>, at least one); null for a set that anybody may write to.</summary>
+    /// <summary>
+    /// The permission rules, or null if anybody may write. The rules must cover at least one of the operations <c>add</c> and <c>delete</c>.
+    /// </summary>
     public AuthorityRules? Authority { get; init; }
 }

@@ -1,7 +1,10 @@
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Patch of a set: an element goes if it is there, and comes if it is not.</summary>
-/// <remarks>A nested object cannot come back, since its id is that of the entry that added it. Writes in one can be undone while it is there.</remarks>
+/// <summary>Undo and restore for a set. An added element is removed if it is still present, and a removed element is added if it is still absent.</summary>
+/// <remarks>
+/// A removed nested object cannot be restored, because its id is the hash of the entry that added it.
+/// Edits inside a nested object can be undone while the object is in the set.
+/// </remarks>
 internal static class SetPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedSet set, Patch patch)

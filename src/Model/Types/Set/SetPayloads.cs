@@ -2,10 +2,10 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Payloads of a set.</summary>
+/// <summary>Builds the payloads that create and change a set.</summary>
 public static class SetPayloads
 {
-    /// <summary>The create payload as the original's API writes it, so that both sides give a set one id.</summary>
+    /// <summary>Returns the create payload exactly as the TypeScript version writes it, so that both implementations give the set the same id.</summary>
     public static Literal.Map Create(SetOptions options)
     {
         var fields = new List<KeyValuePair<string, Literal>>
@@ -33,9 +33,12 @@ public static class SetPayloads
         return Literal.Map.FromPairs([.. fields]);
     }
 
-    /// <summary>The create payload of a set of the original's type or of ours.</summary>
-    /// <param name="options">The options; of ours, those at their defaults are not written.</param>
-    /// <param name="forOriginals">Whether the TypeScript original shall be able to read it: then equal operations of two people are one.</param>
+    /// <summary>Returns the payload that creates a set of either set type.</summary>
+    /// <param name="options">The options. An <c>hhs-actors/set_v1</c> payload omits options that have their default values.</param>
+    /// <param name="forOriginals">
+    /// True to create an <c>hhs/set_v1</c> set, which the TypeScript version can read.
+    /// In such a set, equal operations by two people on the same version become one entry.
+    /// </param>
     public static Literal.Map Create(SetOptions options, bool forOriginals)
     {
         if (forOriginals) return Create(options);
@@ -52,7 +55,8 @@ public static class SetPayloads
 
     private static Literal.Boolean? IfTrue(bool? option) => option == true ? Literal.Boolean.True : null;
 
-    // The original has no capability for updates of nested objects: such a set is refused, and not left open.
+    // The TypeScript version has no permission for updates of nested objects.
+    // The requirement is written anyway, so that such a set is rejected instead of being left unprotected.
     private static Literal.Map Requirements(AuthorityRules rules, bool nests)
     {
         var required = AuthorityRules.SpelledOut(rules.Requirements, nests ? ["add", "delete", "update"] : ["add", "delete"]);
@@ -62,19 +66,22 @@ public static class SetPayloads
         return Literal.Map.FromPairs([.. fields]);
     }
 
-    /// <summary>Adds an element, or makes a nested object of a create payload.</summary>
+    /// <summary>Returns the operation that adds an element or creates a nested object.</summary>
     /// <param name="element">The element, or the nested object's create payload.</param>
-    /// <param name="barrier">Whether it is a barrier; null where the set does not support barrier adds.</param>
+    /// <param name="barrier">True if the add wins over concurrent operations. Pass null if the set does not support barrier adds.</param>
     public static Literal.Map Add(Literal element, bool? barrier = null) => WithBarrier(
         Literal.Map.Of(("action", "add"), ("element", element)), barrier);
 
-    /// <summary>Deletes an element by its hash, or a nested object by its id.</summary>
-    /// <param name="elementHash">The element's hash or the child's id.</param>
-    /// <param name="barrier">Whether it is a barrier; null where the set does not support barrier deletes. Newest originals take no others.</param>
+    /// <summary>Returns the operation that deletes an element or a nested object.</summary>
+    /// <param name="elementHash">The element's hash or the nested object's id.</param>
+    /// <param name="barrier">
+    /// True if the delete wins over concurrent adds. Pass null if the set does not support barrier deletes.
+    /// If it does, the newest TypeScript version accepts only true.
+    /// </param>
     public static Literal.Map Delete(ContentHash elementHash, bool? barrier = null) => WithBarrier(
         Literal.Map.Of(("action", "delete"), ("elementHash", elementHash.ToString())), barrier);
 
-    /// <summary>An operation on a nested object.</summary>
+    /// <summary>Returns the set operation that applies <paramref name="updatePayload"/> to a nested object.</summary>
     public static Literal.Map Update(ContentHash child, Literal updatePayload) =>
         Literal.Map.Of(("action", "update"), ("elementHash", child.ToString()), ("updatePayload", updatePayload));
 

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>A set of literals in a space. Concurrent plain add and delete: the add wins.</summary>
+/// <summary>Immutable state of a set of values inside a space, where transactions change it. If an add and a delete are concurrent, the add wins.</summary>
 [EditorBrowsable(Never)] public sealed class SetState : MemberState
 {
     private readonly SetCreate _create;
@@ -19,10 +19,10 @@ namespace Hhs.Model.Types.Set;
         return new(create, elements.ToImmutable());
     }
 
-    /// <summary>Whether an element is in the set.</summary>
+    /// <summary>Returns true if the set contains the element.</summary>
     public bool Has(Literal element) => HasByHash(CanonicalJson.Hash(element));
 
-    /// <summary>The elements, in ordinal order of their hashes.</summary>
+    /// <summary>Returns the elements, in ordinal order of their hashes.</summary>
     public IEnumerable<Literal> Elements() =>
         _elements.OrderBy(element => element.Key).Select(element => ValueOf(element.Value)).OfType<Literal>();
 
@@ -64,7 +64,7 @@ namespace Hhs.Model.Types.Set;
 
     private static Literal? ValueOf(CandidateList candidates) => candidates.Candidates.FirstOrDefault(candidate => candidate.Value is not null)?.Value;
 
-    // The element that an operation is about. A delete may name anything; what is no hash names none.
+    // Finds the hash of the element that an operation adds or deletes. A delete may contain any string; returns false if that is not a hash.
     private static bool TryElement(Literal.Map operation, out ContentHash element)
     {
         if (operation["element"] is not { } added) return TryDeleted(operation, out element);

@@ -1,34 +1,38 @@
 namespace Hhs.Model.Types.Set;
 
-/// <summary>View of a set at a version, as judged from a later one. Reads the log's index, and no payload to tell what is in.</summary>
-/// <remarks>An add wins against a concurrent delete, unless that is a barrier. Source: docs/protocol/sets.md#what-is-in-a-set.</remarks>
+/// <summary>The contents of a set at one version. The permissions known at that or a later version decide which changes are ignored.</summary>
+/// <remarks>
+/// An add wins over a concurrent delete, unless the delete is a barrier. Membership tests use only the log's index and read no payloads.
+/// Source: docs/protocol/sets.md#what-is-in-a-set.
+/// </remarks>
 [EditorBrowsable(Never)] public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
 {
     private readonly ObjectScope _scope = set.Scope;
     private readonly Lazy<Func<int, bool>?> _counts = new(() => set.Scope.Counting(set.Authority, from), isThreadSafe: false);
-    private int _beginning = -1;   // an entry with many tags and no delete: that of the initial elements, each of which asks about it
+    // Caches an entry that has many tags and deletes nothing. That is the create entry, which is checked once for each initial element.
+    private int _beginning = -1;
 
-    /// <summary>Which entries count, in the place of what the set's authority says; null for all.</summary>
+    /// <summary>Overrides the set's permissions with a filter that returns false for ignored entries. Null means that no entry is ignored.</summary>
     internal Func<int, bool>? Counted { init => _counts = new(() => value, isThreadSafe: false); }
 
-    /// <summary>Whether an entry counts in this view; always, in a set without an authority.</summary>
-    /// <exception cref="MissingDependencyException">The capability object is not here, or lacks an entry.</exception>
+    /// <summary>Returns true if the entry applies in this view, and false if it is ignored. A set without permissions ignores no entries.</summary>
+    /// <exception cref="MissingDependencyException">The permissions object, or one of its entries, is not available locally.</exception>
     public bool Counts(int entry) => _counts.Value?.Invoke(entry) ?? true;
 
-    /// <summary>Whether a literal is in the set.</summary>
-    /// <exception cref="InvalidOperationException">The set holds nested objects: ask by id.</exception>
+    /// <summary>Returns true if the set contains the value.</summary>
+    /// <exception cref="InvalidOperationException">The set holds nested objects. Call <see cref="HasByHash"/> with an object's id instead.</exception>
     public bool Has(Literal element)
     {
         if (set.Create.ContentType is not null) throw new InvalidOperationException("a set of nested objects is asked by the child's id");
         return HasByHash(set.HashOf(element));
     }
 
-    /// <summary>Whether the element with a hash, or the child with an id, is in the set.</summary>
+    /// <summary>Returns true if the set contains the element with the given hash, or the nested object with the given id.</summary>
     public bool HasByHash(ContentHash element) => Has(_scope.Tag(ReplicatedSet.ElementsKey, element), _scope.Tag(ReplicatedSet.DeletesKey, element));
 
     internal bool HasByTagValue(string element) => Has(_scope.Tag(ReplicatedSet.ElementsKey, element), _scope.Tag(ReplicatedSet.DeletesKey, element));
 
-    /// <summary>An entry of the version by which the element with a hash is in the set; null if there is none.</summary>
+    /// <summary>Returns an entry of this version that makes the element present, or null if there is none.</summary>
     internal int? AddOf(ContentHash element) => AddOf(_scope.Tag(ReplicatedSet.ElementsKey, element), _scope.Tag(ReplicatedSet.DeletesKey, element));
 
     private int? AddOf(Tag elements, Tag deletes)
@@ -60,7 +64,7 @@ namespace Hhs.Model.Types.Set;
         return false;
     }
 
-    /// <summary>The hashes of the elements (or ids of the children) in the set, in ordinal order.</summary>
+    /// <summary>Returns the hashes of the elements, or the ids of the nested objects, in ordinal order.</summary>
     public IReadOnlyList<ContentHash> ElementHashes()
     {
         var present = new List<ContentHash>();
@@ -72,11 +76,11 @@ namespace Hhs.Model.Types.Set;
         return present;
     }
 
-    /// <summary>The elements in the set, in ordinal order of their hashes; for nested objects their create payloads.</summary>
+    /// <summary>Returns the elements, in ordinal order of their hashes. A nested object is returned as its create payload.</summary>
     public IEnumerable<Literal> Elements() => Contents().Select(one => one.Element);
 
-    /// <summary>The elements with their hashes, in ordinal order of these.</summary>
-    /// <remarks>Payloads are read in the order in which they were stored: in any other, each costs as much as its neighbours together.</remarks>
+    /// <summary>Returns the elements with their hashes, in ordinal order of the hashes.</summary>
+    /// <remarks>Payloads are read in storage order. In any other order, each payload costs as much to read as all its stored neighbours together.</remarks>
     internal IReadOnlyList<(ContentHash Hash, Literal Element)> Contents()
     {
         var elements = ElementHashes();
@@ -94,7 +98,7 @@ namespace Hhs.Model.Types.Set;
         return cover.Count > 0 ? cover[0] : null;
     }
 
-    /// <summary>The element with a hash, read from an entry that added it; null when no entry in sight did.</summary>
+    /// <summary>Returns the element with the given hash, or null if no entry in either of the view's two versions added it.</summary>
     public Literal? ElementOf(ContentHash element) => ElementOf(element, at) ?? ElementOf(element, from);
 
     private Literal? ElementOf(ContentHash element, DagVersion version)
@@ -102,14 +106,15 @@ namespace Hhs.Model.Types.Set;
         var deletes = _scope.Tag(ReplicatedSet.DeletesKey, element);
         foreach (int entry in _scope.Log.Cover(version, TagFilter.Of(_scope.Tag(ReplicatedSet.ElementsKey, element)), e => !IsDelete(e, deletes)))
         {
-            if (Initial.TryGetValue(element, out var initial)) return initial;   // first: the payload that has it has all others, too
+            // Check the initial elements first, to avoid loading the create payload, which contains all of them.
+            if (Initial.TryGetValue(element, out var initial)) return initial;
             var payload = _scope.PayloadOf(entry);
             if (payload.Text("action") == "add") return payload["element"];
         }
         return null;
     }
 
-    /// <summary>The elements that the set began with, by hash: there can be a thousand, and each is looked for.</summary>
+    /// <summary>The initial elements by hash. They are cached because there can be 1024, and each is looked up separately.</summary>
     internal Dictionary<ContentHash, Literal> Initial => field ??= set.Create.InitialElements
         .SelectMany(element => set.NamesOf(element).Select(name => (name, element)))
         .DistinctBy(each => each.name).ToDictionary(each => each.name, each => each.element);

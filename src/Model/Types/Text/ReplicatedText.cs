@@ -7,20 +7,23 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>One replicated text. Elements are UTF-16 code units; a surrogate pair is never split.</summary>
+/// <summary>A replicated plain text. Its elements are UTF-16 code units, and a surrogate pair is never split.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : ReplicatedRuns(scope, create)
 {
-    private char[] _units = new char[16];   // by place
+    private char[] _units = new char[16];   // The code unit at each place of the tree.
     private int _count;
 
     /// <inheritdoc/>
     public override string TypeId => TextType.Id;
 
-    /// <summary>The text at a version, as judged from a later one.</summary>
+    /// <summary>
+    /// Returns the text at the version <paramref name="at"/>.
+    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// </summary>
     public TextView View(DagVersion at, DagVersion from) => new(this, at, from);
 
-    /// <summary>The text at a version, as known at that version.</summary>
+    /// <summary>Returns the text at a version, under the permissions known at that version.</summary>
     public TextView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>
@@ -28,7 +31,7 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => TextCollections.Of(this, View(at));
 
-    // As many units as the value has: a character, a word, or all that a rename replaces.
+    // The condition compares as many code units as the value has, so it can check a character, a word, or a whole passage.
     internal override Condition? ElementAt(int index, Literal value)
     {
         if (value is not Literal.String { Value: { Length: > 0 and <= TextPayloads.UnitsMax } units }) return null;
@@ -49,7 +52,7 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
 
     internal override int LengthOf(Literal.Map insert) => insert.Text("text")!.Length;
 
-    // Literals hold no lone surrogates, so a low one is the second half of a pair.
+    // Payload strings contain no lone surrogates, so a low surrogate is always the second half of a pair.
     internal override bool PartsAt(Literal.Map insert, int offset)
     {
         string text = insert.Text("text")!;

@@ -3,13 +3,13 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>State of a text.</summary>
+/// <summary>Snapshot contents of a text: its visible runs of characters with their ids.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class TextCollections
 {
     public static IEnumerable<StateCollection> Of(ReplicatedText text, TextView view) => [new(StateNames.Runs, IsKeyed: false, () => Items(text, view))];
 
-    // The JSON is put together here: a text has as many runs as somebody has pressed keys.
+    // The JSON is written by hand for speed, because a text can have one run for every keystroke.
     private static IEnumerable<StateItem> Items(ReplicatedText text, TextView view)
     {
         var json = new JsonBuffer();

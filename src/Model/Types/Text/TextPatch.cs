@@ -2,7 +2,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>Patch of a text.</summary>
+/// <summary>Undo and restore for a text.</summary>
 internal sealed class TextPatch(ReplicatedText runs, Patch patch) : RunPatch(runs.View(patch.Now), patch)
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedText text, Patch patch)
@@ -12,7 +12,7 @@ internal sealed class TextPatch(ReplicatedText runs, Patch patch) : RunPatch(run
         return plan.Operations();
     }
 
-    // The second half of a character goes with the first.
+    // Reserve one code unit, because the second half of a surrogate pair must stay in the same insert as the first.
     protected override int SizeMax => TextPayloads.UnitsMax - 1;
 
     protected override int SizeOf(int element) => 1;

@@ -2,18 +2,18 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>Payloads of a text.</summary>
+/// <summary>Builds the payloads that create and change a text.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public static class TextPayloads
 {
-    /// <summary>Most UTF-16 units of one insert.</summary>
+    /// <summary>The maximum number of UTF-16 code units in one insert.</summary>
     public const int UnitsMax = RunOperation.RunLengthMax;
 
-    /// <summary>A new, empty text.</summary>
+    /// <summary>Returns the payload that creates an empty text.</summary>
     public static Literal.Map Create(string seed) => NativeCreate.Of(TextType.Id, seed);
 
-    /// <summary>Inserts text before an index of a view.</summary>
-    /// <exception cref="ArgumentException">No text, too much, no such index, or an index between the halves of a surrogate pair.</exception>
+    /// <summary>Returns the operation that inserts text at an index of a view.</summary>
+    /// <exception cref="ArgumentException">The text is empty or too long, or the index is out of range or inside a surrogate pair.</exception>
     public static Literal.Map Insert(TextView view, int index, string text)
     {
         if (text.Length is 0 or > UnitsMax) throw new ArgumentException($"1 to {UnitsMax} UTF-16 units at a time", nameof(text));
@@ -21,16 +21,17 @@ public static class TextPayloads
         return SequencePayloads.Insert(view.AnchorAt(index), "text", text);
     }
 
-    /// <summary>Inserts text right behind an element, wherever that is by now.</summary>
-    /// <exception cref="ArgumentException">No text, or too much.</exception>
+    /// <summary>Returns the operation that inserts text directly after an element, whatever its current index is.</summary>
+    /// <remarks>The element must be the last of its insert. Otherwise the operation is rejected when it is written.</remarks>
+    /// <exception cref="ArgumentException">The text is empty or too long.</exception>
     public static Literal.Map InsertBehind(ElementId element, string text)
     {
         if (text.Length is 0 or > UnitsMax) throw new ArgumentException($"1 to {UnitsMax} UTF-16 units at a time", nameof(text));
         return SequencePayloads.Insert(new TreeAnchor(element, TreeSide.Right), "text", text);
     }
 
-    /// <summary>Deletes a part of what a view shows: one payload, or several when many entries made it.</summary>
-    /// <exception cref="ArgumentException">There is no such part, or it begins or ends between the halves of a surrogate pair.</exception>
+    /// <summary>Returns the operations that delete a range of a view. Several operations are needed if the text comes from many inserts.</summary>
+    /// <exception cref="ArgumentException">The range is empty or outside the view, or it starts or ends inside a surrogate pair.</exception>
     public static IReadOnlyList<Literal.Map> Delete(TextView view, int index, int count)
     {
         Whole(view, index);
@@ -38,7 +39,7 @@ public static class TextPayloads
         return SequencePayloads.Delete(view, index, count);
     }
 
-    /// <summary>Parts of a text that each fit into one insert; none ends within a character.</summary>
+    /// <summary>Splits a text into chunks that each fit into one insert. No chunk ends inside a surrogate pair.</summary>
     internal static IEnumerable<string> PartsOf(string text)
     {
         int from = 0;

@@ -2,7 +2,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>The text, <c>hhs-actors/text_v1</c>.</summary>
+/// <summary>The text data type, <c>hhs-actors/text_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class TextType() : NativeType(TextType.Id, ["insert", "delete"])
 {

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>A text at a version.</summary>
+/// <summary>The contents of a replicated text at one version.</summary>
 public sealed class TextView : RunView
 {
     private readonly ReplicatedText _text;
@@ -24,8 +24,8 @@ public sealed class TextView : RunView
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
     public char this[int index] => UnitAt(PlaceAt(index));
 
-    /// <summary>A part of the text.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is no such part.</exception>
+    /// <summary>Returns <paramref name="length"/> UTF-16 code units, starting at <paramref name="index"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The range is outside the text.</exception>
     public string Substring(int index, int length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
@@ -35,7 +35,7 @@ public sealed class TextView : RunView
         });
     }
 
-    /// <summary>What turns the text of another version into this one.</summary>
+    /// <summary>Returns the splices that turn the text of <paramref name="start"/> into this text.</summary>
     public TextDelta DeltaFrom(TextView start)
     {
         var bound = _text.BoundOf(start.At, At);
@@ -46,17 +46,17 @@ public sealed class TextView : RunView
     private char UnitAt(int place) => _text.Units(place, 1)[0];
 }
 
-/// <summary>Difference of a text between two versions.</summary>
-/// <param name="Splices">By ascending index; apply from the last to the first, as indices are those of the old text.</param>
-/// <param name="RevisionBound">A version below which nothing differs.</param>
+/// <summary>The difference of a text between two versions.</summary>
+/// <param name="Splices">The changes, in ascending order of index. Apply them from last to first, because the indices refer to the old text.</param>
+/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
 public sealed record TextDelta(IReadOnlyList<TextSplice> Splices, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>
     public override bool IsEmpty => Splices.Count == 0;
 }
 
-/// <summary>One change of a text, in UTF-16 units.</summary>
-/// <param name="Index">Index in the old text.</param>
-/// <param name="Removed">How many units leave there.</param>
-/// <param name="Inserted">The text that comes in their place.</param>
+/// <summary>One change to a text, which replaces a range of UTF-16 code units.</summary>
+/// <param name="Index">The start of the range in the old text.</param>
+/// <param name="Removed">The number of code units removed at that index.</param>
+/// <param name="Inserted">The text inserted at that index.</param>
 public sealed record TextSplice(int Index, int Removed, string Inserted);

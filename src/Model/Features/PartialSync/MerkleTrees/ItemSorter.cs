@@ -2,26 +2,26 @@ using System.Buffers.Binary;
 
 namespace Hhs.Model.States;
 
-/// <summary>Sorter of a collection's items by their keys.</summary>
+/// <summary>Sorts the items of a snapshot collection by key.</summary>
 /// <remarks>
-/// There can be millions. So they are kept as their leaves will have them, packed into a few large arrays, and most are told apart by a number:
-/// the eight bytes of their keys behind what all keys begin with.
+/// There can be millions of items, so they are packed into a few large buffers in their leaf encoding.
+/// Most comparisons use one integer per item: the eight key bytes after the prefix that all keys share.
 /// </remarks>
 internal sealed class ItemSorter
 {
     private readonly List<JsonBuffer> _chunks = [new()];
-    private readonly List<long> _places = [];   // the chunk, and where the item begins in it
-    private byte[] _shared = [];                // what all keys begin with
+    private readonly List<long> _places = [];   // For each item, its chunk index (high 32 bits) and its offset in the chunk (low 32 bits).
+    private byte[] _shared = [];                // The first key. Its first _sharedLength bytes are the prefix that all keys share.
     private int _sharedLength;
 
-    /// <summary>Takes one in, in any order.</summary>
+    /// <summary>Adds an item. Items can be added in any order.</summary>
     public void Add(in TreeItem item)
     {
         if (_places.Count == 0) (_shared, _sharedLength) = (item.Key.ToArray(), item.Key.Length);
         else _sharedLength = item.Key.Span.CommonPrefixLength(_shared.AsSpan(0, _sharedLength));
         if (_chunks[^1].Length > ChunkBytes - RecordBytes)
         {
-            // Whoever has filled one needs all of the next: it does not grow to that by doubling.
+            // Once a chunk has filled up, allocate the next at full size instead of growing it by doubling.
             _chunks.Add(new());
             _chunks[^1].Room(ChunkBytes);
         }
@@ -30,7 +30,7 @@ internal sealed class ItemSorter
         if (item.IsKept) _chunks[^1].Add(item.Value.Span);
     }
 
-    /// <summary>All that were taken in, by their keys.</summary>
+    /// <summary>Returns all added items in ascending order of their keys.</summary>
     public IEnumerable<TreeItem> InOrder()
     {
         long[] places = [.. _places];
@@ -61,5 +61,5 @@ internal sealed class ItemSorter
     }
 
     private const int ChunkBytes = 1 << 20;
-    private const int RecordBytes = StateLimits.KeyBytesMax + 512;   // what one item can take
+    private const int RecordBytes = StateLimits.KeyBytesMax + 512;   // An upper bound on the encoded size of one item.
 }

@@ -3,12 +3,12 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.States;
 
-/// <summary>Content-defined chunking of items, or of children, into nodes: where one ends depends on what is in it alone.</summary>
+/// <summary>Content-defined chunking of items or child nodes into Merkle tree nodes. The end of a node depends only on the node's contents.</summary>
 /// <remarks>Source: docs/protocol/states.md#where-a-node-ends.</remarks>
 internal sealed class NodeCutter
 {
     private readonly JsonBuffer _bytes = new();
-    private readonly JsonBuffer _kept = new();   // values beside the digests
+    private readonly JsonBuffer _kept = new();   // The medium-sized values that are cached next to their digests.
     private readonly ulong _start;
     private readonly int _level;
     private readonly bool _isKeyed;
@@ -16,9 +16,9 @@ internal sealed class NodeCutter
     private int _lastKeyAt;
     private long _size;
 
-    /// <param name="objectId">The object: its id salts the marks, so that keys which spoil one object's trees spoil no other's.</param>
-    /// <param name="isKeyed">Whether the collection has keys.</param>
-    /// <param name="level">0 for items.</param>
+    /// <param name="objectId">The object's id. It salts the boundary hash, so keys that unbalance one object's trees do not affect other objects.</param>
+    /// <param name="isKeyed">True if the collection has keys.</param>
+    /// <param name="level">The level of the nodes to build, where 0 means leaves.</param>
     public NodeCutter(ContentHash objectId, bool isKeyed, int level)
     {
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
@@ -26,10 +26,10 @@ internal sealed class NodeCutter
         (_isKeyed, _level, _start) = (isKeyed, level, BinaryPrimitives.ReadUInt64BigEndian(digest) ^ (uint)level);
     }
 
-    /// <summary>How many are in the node that is being filled.</summary>
+    /// <summary>The number of items or children in the node that is being filled.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Adds an item; answers whether the node ends with it.</summary>
+    /// <summary>Adds an item, and returns true if the node ends with it.</summary>
     public bool Add(in TreeItem item)
     {
         int at = Begin(item.Key, item.Size);
@@ -39,7 +39,7 @@ internal sealed class NodeCutter
         return Ends(_isKeyed ? item.Key.Span : _bytes.Written[at..]);
     }
 
-    /// <summary>Adds a child; answers whether the node ends with it.</summary>
+    /// <summary>Adds a child, and returns true if the node ends with it.</summary>
     public bool Add(in TreeChild child)
     {
         int at = Begin(child.LastKey, child.Size);
@@ -47,13 +47,13 @@ internal sealed class NodeCutter
         return Ends(_isKeyed ? child.LastKey.Span : _bytes.Written.Slice(at, ContentHash.SizeBytes));
     }
 
-    /// <summary>Ends the node, and begins the next.</summary>
-    /// <param name="isEnded">Whether it ends there whatever follows.</param>
+    /// <summary>Finishes and returns the current node, and starts the next.</summary>
+    /// <param name="isEnded">True if the node ends at a chunk boundary. False if it ends only because the input ended.</param>
     public TreeNode Close(bool isEnded)
     {
         if (Count == 0) Begin(default, 0);
         byte[] bytes = _level == 0 ? _bytes.Written.ToArray() : [];
-        // A leaf has its last key itself: that of the item may be a part of something large, which would be kept for it.
+        // Point the last key into the leaf's own bytes. The item's key may be a slice of a large buffer, which would otherwise stay in memory.
         var lastKey = _level == 0 && Count > 0 ? bytes.AsMemory(_lastKeyAt, _lastKey.Length) : _lastKey;
         var node = new TreeNode(ContentHash.Of(_bytes.Written), lastKey, checked((int)_size), Count, isEnded, bytes)
         {
@@ -78,7 +78,7 @@ internal sealed class NodeCutter
 
     private bool Ends(ReadOnlySpan<byte> identity) => ++Count == StateLimits.NodeRecordsMax || (Count > 1 && IsMarked(identity));
 
-    // One in 32. A cheap hash does: whoever looks for keys that are marked, or that are not, finds them under any.
+    // Marks one key in 32 as a node boundary. A cheap hash is enough, because an attacker could search for marked or unmarked keys under any hash.
     private bool IsMarked(ReadOnlySpan<byte> identity)
     {
         ulong hash = _start;
@@ -88,22 +88,22 @@ internal sealed class NodeCutter
     }
 }
 
-/// <summary>One node of a tree.</summary>
-/// <param name="Hash">SHA-256 of its bytes.</param>
-/// <param name="LastKey">The last key in or below it.</param>
-/// <param name="Size">How many elements are in or below it.</param>
-/// <param name="Count">How many items or children it has.</param>
-/// <param name="IsEnded">Whether it ends where it does whatever follows.</param>
-/// <param name="Bytes">Its bytes, if it is a leaf. What other nodes have is in the level below.</param>
+/// <summary>One node of a snapshot's Merkle tree.</summary>
+/// <param name="Hash">The SHA-256 hash of the node's bytes.</param>
+/// <param name="LastKey">The last key in the node's subtree.</param>
+/// <param name="Size">The number of elements in the node's subtree.</param>
+/// <param name="Count">The number of the node's items or children.</param>
+/// <param name="IsEnded">True if the node ends at a chunk boundary, so that appending items cannot extend it.</param>
+/// <param name="Bytes">The encoded node if it is a leaf. Empty for an inner node, whose contents are in the level below.</param>
 internal sealed record TreeNode(ContentHash Hash, ReadOnlyMemory<byte> LastKey, int Size, int Count, bool IsEnded, ReadOnlyMemory<byte> Bytes)
 {
     public TreeChild AsChild => new(Hash, LastKey, Size);
 
-    /// <summary>Of a leaf of our own with keys: the values that are kept (<see cref="TreeItem.IsKept"/>), one behind the other.</summary>
-    /// <remarks>They are no part of the node.</remarks>
+    /// <summary>For a locally built leaf with keys, the concatenated cached values (see <see cref="TreeItem.IsKept"/>).</summary>
+    /// <remarks>These values are not part of the node's bytes or hash.</remarks>
     public ReadOnlyMemory<byte> Kept { get; init; }
 
-    /// <summary>The items of a leaf of our own.</summary>
+    /// <summary>The items of a locally built leaf.</summary>
     public IEnumerable<TreeItem> Items
     {
         get

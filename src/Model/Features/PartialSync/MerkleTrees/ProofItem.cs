@@ -3,8 +3,10 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.States;
 
-/// <summary>An item in a proof: as its leaf has it, with the value even if that is long, or without.</summary>
-/// <remarks>Keys that are the hash of the value are left out: they would be most of what is sent of a set. Source: docs/protocol/states.md#proofs.</remarks>
+/// <summary>An item in a Merkle proof. A long value is sent either in full or as its digest.</summary>
+/// <remarks>
+/// A key that is the hash of its value is omitted, because such keys would be most of the bytes sent for a set. Source: docs/protocol/states.md#proofs.
+/// </remarks>
 internal readonly struct ProofItem
 {
     private ProofItem(TreeItem item, ReadOnlyMemory<byte>? value) => (Item, Value) = (item, value);

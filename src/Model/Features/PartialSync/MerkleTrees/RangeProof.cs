@@ -3,10 +3,11 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.States;
 
-/// <summary>Merkle proof of a range: whole leaves side by side, and of each level above the neighbours that complete their parents.</summary>
+/// <summary>The Merkle proof of a range: consecutive whole leaves and, for each higher level, the siblings needed to rebuild their parents.</summary>
 /// <remarks>
-/// Whoever has it builds the nodes again by the same rule and comes to the root, or does not. So what is proven is that these are the items
-/// between the neighbours, all of them, each with its value, and how many elements there are. Source: docs/protocol/states.md#proofs.
+/// The verifier rebuilds the nodes with the same chunking rule and compares the result with the root.
+/// A match proves that the items are complete, that their values are correct, and how many elements the collection has.
+/// Source: docs/protocol/states.md#proofs.
 /// </remarks>
 internal sealed class RangeProof
 {
@@ -15,12 +16,12 @@ internal sealed class RangeProof
 
     private RangeProof(ProofItem[] items, ProofLevel[] levels) => (_items, _levels) = (items, levels);
 
-    /// <summary>Writes the proof of some leaves.</summary>
+    /// <summary>Writes the proof of a range of leaves.</summary>
     /// <param name="tree">The tree.</param>
-    /// <param name="first">The first leaf.</param>
-    /// <param name="last">The last leaf.</param>
-    /// <param name="valueOf">The value of an item whose leaf has only the digest; null to leave it out.</param>
-    /// <param name="to">Where it is written.</param>
+    /// <param name="first">The index of the first leaf.</param>
+    /// <param name="last">The index of the last leaf, inclusive.</param>
+    /// <param name="valueOf">Returns the value of an item whose leaf stores only a digest, or null to send only the digest.</param>
+    /// <param name="to">The output buffer.</param>
     internal static void Write(StateTree tree, int first, int last, Func<TreeItem, ReadOnlyMemory<byte>?> valueOf, JsonBuffer to)
     {
         WriteLevels(tree, first, last, to);
@@ -33,7 +34,7 @@ internal sealed class RangeProof
         }
     }
 
-    /// <summary>Writes what a proof of some leaves has before their items.</summary>
+    /// <summary>Writes the first part of a proof: the sibling nodes at each level. The items follow that part.</summary>
     internal static void WriteLevels(StateTree tree, int first, int last, JsonBuffer to)
     {
         var levels = tree.Levels;
@@ -78,7 +79,7 @@ internal sealed class RangeProof
         }
         if (!TryTakeCount(ref from, out int count)) return false;
         if (count > StateLimits.ProofItemsMax) return Over("items", StateLimits.ProofItemsMax, out why);
-        if (count > from.Length) return false;   // each takes a byte at least: no room is made for what cannot be there
+        if (count > from.Length) return false;   // Each item needs at least one byte, so do not allocate for more items than the input can hold.
         var items = new ProofItem[count];
         for (int i = 0; i < count; i++)
         {
@@ -88,13 +89,13 @@ internal sealed class RangeProof
         return true;
     }
 
-    /// <summary>Checks the proof; what comes out is as true as the root.</summary>
-    /// <remarks>Errors: <see cref="RejectCode.HashMismatch"/> if it is of something else, or changed in any way.</remarks>
-    /// <param name="root">The root of the collection's tree.</param>
-    /// <param name="objectId">The object.</param>
-    /// <param name="isKeyed">Whether the collection has keys.</param>
-    /// <param name="range">What is proven.</param>
-    /// <param name="why">The reason, if it is false.</param>
+    /// <summary>Verifies the proof against a root. The resulting range is as trustworthy as that root.</summary>
+    /// <remarks>Errors: <see cref="RejectCode.HashMismatch"/> if the proof belongs to another tree or was altered.</remarks>
+    /// <param name="root">The root hash of the collection's tree.</param>
+    /// <param name="objectId">The object's id.</param>
+    /// <param name="isKeyed">True if the collection has keys.</param>
+    /// <param name="range">The proven items.</param>
+    /// <param name="why">The reason, if the method returns false.</param>
     public bool TryVerify(ContentHash root, ContentHash objectId, bool isKeyed, [NotNullWhen(true)] out ProvenRange? range, out Reject why)
     {
         range = null;
@@ -110,7 +111,7 @@ internal sealed class RangeProof
         if (!TryRoot(objectId, isKeyed, out var found) || found != root) return false;
         var neighbour = _levels.FirstOrDefault(level => level.Before.Length > 0);
         ReadOnlyMemory<byte>? keyBefore = neighbour?.Before[^1].LastKey;
-        // A claim can be of a tree that nobody would build.
+        // Check the key order too, because a dishonest peer can sign a tree with unsorted keys.
         if (isKeyed && !IsAscending(keyBefore)) return false;
         bool reachesEnd = _levels.All(level => level.After.Length == 0);
         var items = _items.Select(item => new ProvenItem(item.Item.Key, item.Item.Size, item.Value));
@@ -180,11 +181,11 @@ internal sealed class RangeProof
     private static readonly Reject Broken = new(RejectCode.Malformed, "a proof that is not well formed");
     private static readonly Reject Wrong = new(RejectCode.HashMismatch, "the proof does not lead to the root");
 
-    /// <summary>The neighbours, at one level, of what is shown.</summary>
+    /// <summary>The sibling nodes before and after the proven range, at one level of the tree.</summary>
     private sealed record ProofLevel(TreeChild[] Before, TreeChild[] After);
 }
 
-/// <summary>Items of a collection that somebody has proven to be there, side by side, with nothing between them.</summary>
+/// <summary>Consecutive items of a collection, whose presence and completeness a Merkle proof has shown.</summary>
 internal sealed class ProvenRange
 {
     internal ProvenRange(ProvenItem[] items, int before, int size, ReadOnlyMemory<byte>? keyBefore, bool isAtEnd) =>
@@ -193,19 +194,22 @@ internal sealed class ProvenRange
     /// <summary>The items, in order.</summary>
     public IReadOnlyList<ProvenItem> Items { get; }
 
-    /// <summary>How many elements come before them.</summary>
+    /// <summary>The number of elements before the first item.</summary>
     public int Before { get; }
 
-    /// <summary>How many elements the whole collection has.</summary>
+    /// <summary>The number of elements in the whole collection.</summary>
     public int Size { get; }
 
-    /// <summary>The key of the item before the first; null where that is the first of all.</summary>
+    /// <summary>The key that precedes the first item, or null if the range starts at the beginning of the collection.</summary>
     public ReadOnlyMemory<byte>? KeyBefore { get; }
 
-    /// <summary>Whether nothing comes after them.</summary>
+    /// <summary>True if the range reaches the end of the collection.</summary>
     public bool IsAtEnd { get; }
 
-    /// <summary>Whether every item with a key from one up to another is among them: what is not, is not there.</summary>
+    /// <summary>
+    /// Returns true if the range contains every item with a key between the two inclusive bounds.
+    /// Any other key between the bounds is then proven to be absent.
+    /// </summary>
     public bool Covers(ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> upTo)
     {
         if (KeyBefore is { } before && StateTree.Compare(before, from) >= 0) return false;
@@ -214,8 +218,8 @@ internal sealed class ProvenRange
     }
 }
 
-/// <summary>An item that is proven to be there.</summary>
-/// <param name="Key">Its key.</param>
-/// <param name="Size">How many elements it stands for.</param>
-/// <param name="Value">Its value; null where only its digest was shown.</param>
+/// <summary>An item whose presence a Merkle proof has shown.</summary>
+/// <param name="Key">The item's key.</param>
+/// <param name="Size">The number of elements that the item represents.</param>
+/// <param name="Value">The item's value, or null if the proof contained only its digest.</param>
 internal readonly record struct ProvenItem(ReadOnlyMemory<byte> Key, int Size, ReadOnlyMemory<byte>? Value);

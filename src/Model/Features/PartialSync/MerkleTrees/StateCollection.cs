@@ -1,36 +1,40 @@
 namespace Hhs.Model.States;
 
-/// <summary>One collection of an object's state at a version, as the object's type tells it.</summary>
-/// <param name="Name">Its name; those of a nested object begin with its id.</param>
-/// <param name="IsKeyed">Whether its items have keys, or a place only.</param>
-/// <param name="Items">All items: with keys in any order, each key once; else in their order.</param>
+/// <summary>One named collection in an object's snapshot, such as a record's fields. The object's data type supplies it.</summary>
+/// <param name="Name">The collection's name. For a nested object, the name starts with that object's id.</param>
+/// <param name="IsKeyed">True if items have keys, and false if they only have positions.</param>
+/// <param name="Items">Returns all items. Keyed items can be in any order, with each key once. Other items must be in list order.</param>
 internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerable<StateItem>> Items)
 {
-    /// <summary>With keys: the keys of all items that may differ from those of an earlier version, repeated or not.</summary>
-    /// <remarks>Null where nobody knows: then it is made anew.</remarks>
+    /// <summary>For a keyed collection, returns the keys of all items that may have changed since an earlier version. Keys may repeat.</summary>
+    /// <remarks>Null if the changes are unknown. The collection's tree is then rebuilt.</remarks>
     public Func<DagVersion, IEnumerable<ReadOnlyMemory<byte>>>? TouchedSince { get; init; }
 
-    /// <summary>What it is read from, where that never changes: read from the same one, the collection is as it was. Null for none.</summary>
+    /// <summary>
+    /// The immutable object that the collection is read from, or null if there is none. If two versions have the same source, the collection is unchanged.
+    /// </summary>
     public object? Source { get; init; }
 
-    /// <summary>With keys, of a member of a space: the keys of the items that an operation on it bears on. Null where any may differ.</summary>
+    /// <summary>
+    /// For a keyed collection of an object in a space, returns the keys of the items that an operation affects. Null if any item may be affected.
+    /// </summary>
     public Func<Literal.Map, IEnumerable<ReadOnlyMemory<byte>>>? TouchedBy { get; init; }
 
-    /// <summary>With keys: the item under a key; null if there is none.</summary>
+    /// <summary>For a keyed collection, returns the item with the given key, or null if there is none.</summary>
     public Func<ReadOnlyMemory<byte>, StateItem?>? Find { get; init; }
 
-    /// <summary>Of a record's fields: whether one was written, and removed by all that came last.</summary>
+    /// <summary>For a record's fields, returns true if a field was written and all its latest writes are removals.</summary>
     public Func<string, bool>? IsRemoved { get; init; }
 
-    /// <summary>The only collection of a type that does not say what it has. It is empty, and so in no tree.</summary>
+    /// <summary>The placeholder collection of a data type that does not describe its contents. It is empty, so it appears in no tree.</summary>
     public static readonly StateCollection Untold = new("untold", IsKeyed: false, () => []);
 
-    /// <summary>The same, where it holds nothing any more.</summary>
+    /// <summary>A copy of this collection without items, for a collection that no longer exists.</summary>
     public StateCollection Emptied => this with { Items = () => [], TouchedSince = null, Find = static _ => null };
 
-    /// <summary>The same, where no earlier version had it.</summary>
+    /// <summary>A copy of this collection that is built from scratch, for a collection that the earlier version did not have.</summary>
     public StateCollection Anew => this with { TouchedSince = null };
 
-    /// <summary>The same for the object that the collection's object is nested in.</summary>
+    /// <summary>Returns this collection as the containing object lists it, with the nested object's id before its name.</summary>
     public StateCollection Under(string id) => this with { Name = $"{id}/{Name}" };
 }

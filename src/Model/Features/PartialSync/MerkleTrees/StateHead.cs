@@ -2,23 +2,23 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.States;
 
-/// <summary>Root hash of an object's state at a version: equal on all replicas that have the version.</summary>
+/// <summary>The header of an object's snapshot at one version. It is equal on all replicas that have that version.</summary>
 /// <param name="Object">The object's id.</param>
-/// <param name="TypeId">The id of its type.</param>
-/// <param name="Tips">The version: entries that do not reach one another.</param>
-/// <param name="Entries">How many entries its history has.</param>
-/// <param name="Collections">The root of the tree that has the roots of the collections, by their names.</param>
+/// <param name="TypeId">The id of the object's type.</param>
+/// <param name="Tips">The heads of the version. None of them is in the history of another.</param>
+/// <param name="Entries">The number of entries in the version's history.</param>
+/// <param name="Collections">The root hash of the tree that maps each collection's name to its root hash.</param>
 /// <remarks>Source: docs/protocol/states.md#the-root-of-a-state.</remarks>
 [EditorBrowsable(Never)] public sealed record StateHead(ContentHash Object, string TypeId, Position Tips, int Entries, ContentHash Collections)
 {
-    /// <summary>The root of the state.</summary>
+    /// <summary>The root hash of the snapshot, which is the hash of this header.</summary>
     public ContentHash Root => CanonicalJson.Hash(ToLiteral());
 
-    /// <summary>The head as JSON.</summary>
+    /// <summary>Returns the header as JSON.</summary>
     public Literal.Map ToLiteral() => Literal.Map.Of(
         ("collections", Collections.ToString()), ("entries", Entries), ("object", Object.ToString()), ("tips", Tips.ToLiteral()), ("type", TypeId));
 
-    /// <summary>Reads what a peer sent. Never throws.</summary>
+    /// <summary>Reads a header that a peer sent. Returns false if it is invalid, and never throws.</summary>
     /// <remarks>Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</remarks>
     public static bool TryRead(Literal literal, [NotNullWhen(true)] out StateHead? head, out Reject why)
     {

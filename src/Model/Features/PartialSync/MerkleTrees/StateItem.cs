@@ -1,7 +1,7 @@
 namespace Hhs.Model.States;
 
-/// <summary>Item of a collection, under a key, or at a place where it has no keys.</summary>
-/// <param name="Key">Its key; empty in a collection without keys.</param>
-/// <param name="Value">Canonical JSON in UTF-8.</param>
-/// <param name="Size">How many elements it stands for: more than one only for a run of text.</param>
+/// <summary>One item of a snapshot collection, identified by a key or by its position.</summary>
+/// <param name="Key">The item's key. It is empty in a collection without keys.</param>
+/// <param name="Value">The item's value, as canonical JSON in UTF-8.</param>
+/// <param name="Size">The number of elements that the item represents. Only a run of text has more than one.</param>
 internal readonly record struct StateItem(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, int Size = 1);

@@ -1,17 +1,19 @@
 namespace Hhs.Model.States;
 
-/// <summary>Bounds on states and on what peers show of them. What is beyond one is refused as <see cref="RejectCode.OverLimit"/>.</summary>
+/// <summary>Size limits for snapshots and for the proofs that peers send. Input beyond a limit is rejected.</summary>
 internal static class StateLimits
 {
-    /// <summary>Longest key of a collection, in bytes. Names of fields have 384 at most; the longest are those of collections deep inside others.</summary>
+    /// <summary>
+    /// The maximum length of an item's key, in bytes. Field names need at most 384 bytes. The longest keys are the names of deeply nested collections.
+    /// </summary>
     public const int KeyBytesMax = 4096;
 
-    /// <summary>Most items or children of a node.</summary>
+    /// <summary>The maximum number of items or children in one tree node.</summary>
     public const int NodeRecordsMax = 128;
 
-    /// <summary>Most levels of a tree: each has at most half as many nodes as the one below, but for one.</summary>
+    /// <summary>The maximum number of levels in a tree. Each level has at most half as many nodes as the level below, plus one.</summary>
     public const int LevelsMax = 32;
 
-    /// <summary>Most items in one proof.</summary>
+    /// <summary>The maximum number of items in one proof.</summary>
     public const int ProofItemsMax = 65_536;
 }

@@ -1,6 +1,6 @@
 namespace Hhs.Model.States;
 
-/// <summary>The names of the collections. Source: docs/protocol/states.md.</summary>
+/// <summary>The names of the collections in snapshots. Source: docs/protocol/states.md.</summary>
 internal static class StateNames
 {
     public const string Authority = "authority";

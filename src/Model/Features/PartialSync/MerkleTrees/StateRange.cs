@@ -4,24 +4,24 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.States;
 
-/// <summary>Range of a collection's items.</summary>
+/// <summary>A range of items in a snapshot collection.</summary>
 internal abstract record StateRange
 {
-    private StateRange() { }   // closed: the three below are all there are
+    private StateRange() { }   // The private constructor ensures that the three cases below are the only ones.
 
-    /// <summary>Those with keys from one up to another, both included.</summary>
+    /// <summary>The items whose keys are between two inclusive bounds.</summary>
     public sealed record Keys(ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> UpTo) : StateRange;
 
-    /// <summary>The last ones, by the elements that they count as.</summary>
+    /// <summary>The items that contain the last <c>Count</c> elements.</summary>
     public sealed record Last(int Count) : StateRange;
 
-    /// <summary>Those with the elements from an index on.</summary>
+    /// <summary>The items that contain <c>Take</c> elements, starting at the index <c>Skip</c>.</summary>
     public sealed record Places(int Skip, int Take) : StateRange;
 
-    /// <summary>All of them.</summary>
+    /// <summary>The range of all items.</summary>
     public static readonly StateRange All = new Places(0, int.MaxValue);
 
-    /// <summary>Writes the range: a byte for the kind, and what it has.</summary>
+    /// <summary>Serializes the range as one byte for its kind, followed by its bounds.</summary>
     public void WriteTo(JsonBuffer to)
     {
         switch (this)
@@ -44,7 +44,7 @@ internal abstract record StateRange
         }
     }
 
-    /// <summary>Takes a range from the front of bytes of anybody; false if there is none, or it is out of bounds.</summary>
+    /// <summary>Reads a range from the start of untrusted bytes and advances past it. Returns false if the range is malformed or exceeds a limit.</summary>
     public static bool TryTake(ref ReadOnlyMemory<byte> from, [NotNullWhen(true)] out StateRange? range)
     {
         range = null;

@@ -1,10 +1,10 @@
 namespace Hhs.Model.States;
 
-/// <summary>Prolly tree over one collection: a Merkle tree whose shape depends on its content alone. Immutable.</summary>
+/// <summary>An immutable prolly tree over one snapshot collection: a Merkle tree whose shape depends only on its contents.</summary>
 /// <remarks>
-/// So replicas that came to the same state by different ways have the same root. A changed tree shares the nodes that are as they were.
-/// The nodes of each level are one array: to find what can be shared costs a look at each, which is little beside one hash.
-/// Source: docs/protocol/states.md#the-tree.
+/// Replicas with the same data have the same root, in whatever order they received the changes.
+/// An updated tree shares its unchanged nodes with the old tree.
+/// Each level is one array, so an update checks every node for reuse, which is cheap compared with hashing. Source: docs/protocol/states.md#the-tree.
 /// </remarks>
 internal sealed class StateTree
 {
@@ -17,23 +17,23 @@ internal sealed class StateTree
 
     private StateTree(ContentHash objectId, bool isKeyed, TreeLevel[] levels) => (_objectId, IsKeyed, _levels) = (objectId, isKeyed, levels);
 
-    /// <summary>Whether the items have keys, and are in their order.</summary>
+    /// <summary>True if the items have keys and are sorted by them.</summary>
     public bool IsKeyed { get; }
 
     /// <summary>The hash of the topmost node.</summary>
     public ContentHash Root => _levels[^1].Nodes[0].Hash;
 
-    /// <summary>How many elements the collection has.</summary>
+    /// <summary>The number of elements in the collection.</summary>
     public int Size => _levels[^1].Nodes[0].Size;
 
     internal ReadOnlySpan<TreeLevel> Levels => _levels;
 
     internal TreeNode[] Leaves => _levels[0].Nodes;
 
-    /// <summary>Makes the tree of a collection.</summary>
-    /// <param name="objectId">The object that it is of: the outermost one.</param>
-    /// <param name="isKeyed">Whether it has keys.</param>
-    /// <param name="items">The items: with keys, each once and in ascending order of the keys' bytes.</param>
+    /// <summary>Builds the tree of a collection.</summary>
+    /// <param name="objectId">The id of the top-level object that contains the collection.</param>
+    /// <param name="isKeyed">True if the collection has keys.</param>
+    /// <param name="items">The items. Keys must be unique and in ascending byte order.</param>
     public static StateTree Build(ContentHash objectId, bool isKeyed, IEnumerable<StateItem> items)
     {
         var builder = new TreeBuilder(objectId, isKeyed);
@@ -41,8 +41,8 @@ internal sealed class StateTree
         return builder.Build();
     }
 
-    /// <summary>The tree after changes of a collection with keys.</summary>
-    /// <param name="changes">Keys in ascending order, each once, with what is under them from now on; null for nothing.</param>
+    /// <summary>Returns the tree that results from changing items of a keyed collection.</summary>
+    /// <param name="changes">Unique keys in ascending order, each with its new item, or with null to remove the item.</param>
     public StateTree With(IReadOnlyList<(ReadOnlyMemory<byte> Key, StateItem? Item)> changes)
     {
         if (!IsKeyed) throw new InvalidOperationException("a collection without keys is built anew");
@@ -78,7 +78,7 @@ internal sealed class StateTree
         }
     }
 
-    /// <summary>The first leaf that ends at a key or behind it; the last one if none does.</summary>
+    /// <summary>Returns the index of the first leaf whose last key is not below the given key. Returns the last leaf's index if there is none.</summary>
     internal int LeafOf(ReadOnlyMemory<byte> key)
     {
         int low = 0, high = Leaves.Length - 1;
@@ -90,7 +90,7 @@ internal sealed class StateTree
         return low;
     }
 
-    /// <summary>The leaf with the element at an index; the last one if there is none.</summary>
+    /// <summary>Returns the index of the leaf that contains the element at an index. Returns the last leaf's index if the element is past the end.</summary>
     internal int LeafAt(int index)
     {
         int leaf = 0;
@@ -98,12 +98,12 @@ internal sealed class StateTree
         return leaf;
     }
 
-    /// <summary>The order of keys.</summary>
+    /// <summary>Compares keys byte by byte.</summary>
     internal static readonly Comparer<ReadOnlyMemory<byte>> ByKey = Comparer<ReadOnlyMemory<byte>>.Create(Compare);
 
     internal static int Compare(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) => one.Span.SequenceCompareTo(other.Span);
 
-    // The levels from the leaves up to the first that is one node. A parent whose children are all as they were is taken over.
+    // Builds the levels from the leaves up to the root. A parent whose children are all unchanged is reused from the old tree.
     private static IEnumerable<TreeLevel> Above(ContentHash objectId, bool isKeyed, TreeNode[] leaves, TreeLevel[]? before)
     {
         var below = new TreeLevel(leaves, []);
@@ -153,18 +153,18 @@ internal sealed class StateTree
     }
 }
 
-/// <summary>The nodes of one height, in order.</summary>
-/// <param name="Nodes">The nodes.</param>
-/// <param name="Starts">Of each the number of its first child in the level below; none for leaves.</param>
+/// <summary>One level of a Merkle tree.</summary>
+/// <param name="Nodes">The level's nodes, in order.</param>
+/// <param name="Starts">For each node, the index of its first child in the level below. Empty for the leaf level.</param>
 internal sealed record TreeLevel(TreeNode[] Nodes, int[] Starts)
 {
-    /// <summary>The node that has a child.</summary>
+    /// <summary>Returns the index of the node that is the parent of a child in the level below.</summary>
     public int ParentOf(int child)
     {
         int at = Array.BinarySearch(Starts, child);
         return at >= 0 ? at : ~at - 1;
     }
 
-    /// <summary>The number of the child behind a node's last one.</summary>
+    /// <summary>Returns the index just past a node's last child in the level below.</summary>
     public int EndOf(int node) => Starts[node] + Nodes[node].Count;
 }

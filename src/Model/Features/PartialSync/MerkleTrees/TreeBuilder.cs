@@ -1,6 +1,6 @@
 namespace Hhs.Model.States;
 
-/// <summary>Builder of a collection's tree, item by item in their order.</summary>
+/// <summary>Builds the Merkle tree of a collection from items that are added in order.</summary>
 internal sealed class TreeBuilder(ContentHash objectId, bool isKeyed)
 {
     private readonly NodeCutter _cutter = new(objectId, isKeyed, 0);

@@ -3,7 +3,7 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.States;
 
-/// <summary>An item as a leaf has it: a long value is there by its digest.</summary>
+/// <summary>An item as a Merkle tree leaf stores it. A long value is replaced by its SHA-256 digest.</summary>
 /// <remarks>Source: docs/protocol/states.md#the-tree.</remarks>
 internal readonly struct TreeItem
 {
@@ -14,18 +14,21 @@ internal readonly struct TreeItem
 
     public int Size { get; }
 
-    /// <summary>Length of the value.</summary>
+    /// <summary>The length of the value, in bytes.</summary>
     public int Length { get; }
 
-    /// <summary>The value, or its digest where it is long.</summary>
+    /// <summary>The bytes that the leaf stores: a short value itself, or the digest of a long value.</summary>
     public ReadOnlyMemory<byte> Held { get; }
 
-    /// <summary>The value where it is long, and at hand; else empty.</summary>
+    /// <summary>The full value if it is long and available in memory. Otherwise empty.</summary>
     public ReadOnlyMemory<byte> Value { get; }
 
     public bool IsShort => Length <= ShortMax;
 
-    /// <summary>Whether a tree keeps the value beside the digest: to read it again from the log costs as much as all that is stored around it.</summary>
+    /// <summary>
+    /// True if the tree caches the value next to its digest.
+    /// Reading the value from the log again would cost as much as reading all the data stored around it.
+    /// </summary>
     public bool IsKept => Length is > ShortMax and <= KeptBytes;
 
     public static TreeItem Of(in StateItem item) =>
@@ -33,7 +36,10 @@ internal readonly struct TreeItem
             ? new(item.Key, item.Size, item.Value.Length, item.Value)
             : new(item.Key, item.Size, item.Value.Length, SHA256.HashData(item.Value.Span), item.Value);
 
-    /// <summary>The same with its value, taken from the front of what is kept.</summary>
+    /// <summary>
+    /// Returns the item with its cached value, which is consumed from the start of <paramref name="kept"/>.
+    /// Returns the item unchanged if it has no cached value.
+    /// </summary>
     public TreeItem With(ref ReadOnlyMemory<byte> kept)
     {
         if (!IsKept || kept.Length == 0) return this;
@@ -42,7 +48,7 @@ internal readonly struct TreeItem
         return new(Key, Size, Length, Held, value);
     }
 
-    /// <summary>An item of whose long value only the digest is known.</summary>
+    /// <summary>Creates an item for a long value of which only the digest is known.</summary>
     public static TreeItem OfDigest(ReadOnlyMemory<byte> key, int size, int length, ReadOnlyMemory<byte> digest) => new(key, size, length, digest);
 
     public void WriteTo(JsonBuffer to)
@@ -53,7 +59,7 @@ internal readonly struct TreeItem
         to.Add(Held.Span);
     }
 
-    /// <summary>Takes an item from the front of bytes; false if there is none, or it is out of bounds.</summary>
+    /// <summary>Reads an item from the start of the bytes and advances past it. Returns false if the item is missing, malformed or exceeds a limit.</summary>
     public static bool TryTake(ref ReadOnlyMemory<byte> from, out TreeItem item)
     {
         item = default;
@@ -71,16 +77,16 @@ internal readonly struct TreeItem
     public static bool TryTakeKey(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> key) =>
         BinaryFields.TryTake(ref from, out key, StateLimits.KeyBytesMax);
 
-    /// <summary>Longest value that a leaf has whole, in bytes.</summary>
+    /// <summary>The maximum length of a value that a leaf stores in full, in bytes.</summary>
     public const int ShortMax = 64;
 
     private const int KeptBytes = 256;
 }
 
-/// <summary>A node as its parent has it.</summary>
-/// <param name="Hash">Its hash.</param>
-/// <param name="LastKey">The last key in or below it; empty in a collection without keys.</param>
-/// <param name="Size">How many elements are in or below it.</param>
+/// <summary>The reference to a child that an inner node of a Merkle tree stores.</summary>
+/// <param name="Hash">The child's hash.</param>
+/// <param name="LastKey">The last key in the child's subtree. It is empty in a collection without keys.</param>
+/// <param name="Size">The number of elements in the child's subtree.</param>
 internal readonly record struct TreeChild(ContentHash Hash, ReadOnlyMemory<byte> LastKey, int Size)
 {
     public void WriteTo(JsonBuffer to)

@@ -3,44 +3,44 @@ using Hhs.Model.Types;
 
 namespace Hhs.Model.States;
 
-/// <summary>The state of one version of an object, with the trees that prove it. Immutable.</summary>
+/// <summary>An immutable snapshot of an object at one version, with the Merkle trees that prove its contents.</summary>
 /// <remarks>
-/// An index: it can always be made from the log. Made from an earlier one it costs what has changed since, and the two share the rest.
-/// Source: docs/protocol/states.md.
+/// A snapshot can always be rebuilt from the log.
+/// Building it from an earlier snapshot costs only the changes, and the two share their unchanged nodes. Source: docs/protocol/states.md.
 /// </remarks>
 internal sealed class ObjectState
 {
     internal ObjectState(StateHead head, DagVersion version, StateTree names) => (Head, Version, Names) = (head, version, names);
 
-    /// <summary>What it comes to.</summary>
+    /// <summary>The snapshot's header, which contains its root hash.</summary>
     public StateHead Head { get; }
 
-    /// <summary>The version in the log that it was made from.</summary>
+    /// <summary>The version of the log from which the snapshot was built.</summary>
     public DagVersion Version { get; }
 
-    /// <summary>The names of the collections that hold something, in ordinal order.</summary>
+    /// <summary>The names of the non-empty collections, in ordinal order.</summary>
     public IEnumerable<string> Collections => Trees.Keys.Order(StringComparer.Ordinal);
 
-    /// <summary>The tree that has the roots of the collections.</summary>
+    /// <summary>The tree that maps each collection's name to its root hash.</summary>
     internal StateTree Names { get; }
 
-    /// <summary>The trees of the collections that hold something, by their names.</summary>
+    /// <summary>The trees of the non-empty collections, by name.</summary>
     internal required Dictionary<string, StateTree> Trees { get; init; }
 
-    /// <summary>The long values of collections without keys, by their digests: nothing else finds one again.</summary>
+    /// <summary>The long values of each collection without keys, by digest. They are stored because there is no key by which to look them up again.</summary>
     internal required Dictionary<string, Dictionary<ContentHash, ReadOnlyMemory<byte>>> Rows { get; init; }
 
-    /// <summary>What collections were read from: see <see cref="StateCollection.Source"/>.</summary>
+    /// <summary>The source object of each collection, by name. See <see cref="StateCollection.Source"/>.</summary>
     internal required Dictionary<string, object> Sources { get; init; }
 
-    /// <summary>The tree of a collection; false if that holds nothing.</summary>
+    /// <summary>Gets the tree of a collection. Returns false if the collection is empty or unknown.</summary>
     public bool TryGet(string collection, [NotNullWhen(true)] out StateTree? tree) => Trees.TryGetValue(collection, out tree);
 
-    /// <summary>The state of a version.</summary>
-    /// <param name="of">The object: a root, not a nested one.</param>
-    /// <param name="at">The version; not the empty one.</param>
-    /// <param name="before">The state of an earlier version, from which this one can be made; null for none.</param>
-    /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
+    /// <summary>Builds the snapshot of an object at a version.</summary>
+    /// <param name="of">A top-level object, not a nested object.</param>
+    /// <param name="at">The version, which must not be empty.</param>
+    /// <param name="before">The snapshot of an earlier version to update, or null to build from scratch.</param>
+    /// <exception cref="MissingDependencyException">A referenced object, such as the permissions object, is not available locally.</exception>
     public static ObjectState Of(ReplicatedObject of, DagVersion at, ObjectState? before = null)
     {
         var maker = new StateMaker(of, at, before);
@@ -48,7 +48,7 @@ internal sealed class ObjectState
         return maker.State!;
     }
 
-    /// <summary>Finds the long values of a collection's items again, of which the tree has the digests.</summary>
+    /// <summary>Returns a function that looks up the full value of an item, for long values of which the tree stores only the digest.</summary>
     internal Func<TreeItem, ReadOnlyMemory<byte>> ValuesOf(ReplicatedObject of, string collection)
     {
         if (Rows.TryGetValue(collection, out var values)) return item => values[ContentHash.FromDigest(item.Held.Span)];

@@ -5,27 +5,29 @@ using Hhs.Model.Types;
 
 namespace Hhs.Model.States;
 
-/// <summary>Answer about a collection: a proof of its root by its name, and a proof of its items.</summary>
+/// <summary>
+/// Writes and verifies the response to a request for a snapshot range. The response has a proof of the collection's root, followed by a proof of the items.
+/// </summary>
 /// <remarks>Source: docs/protocol/states.md#proofs.</remarks>
 internal static class StateAnswer
 {
-    /// <summary>Writes the answer about a range; of one that is long the first leaves, at least one.</summary>
-    /// <param name="of">The object, whose log has all of the version.</param>
-    /// <param name="state">Its state at the version.</param>
+    /// <summary>Writes the response for a range. If the range is too large, only its first leaves are written, but at least one.</summary>
+    /// <param name="of">The object, whose log must contain the whole version.</param>
+    /// <param name="state">The object's snapshot at that version.</param>
     /// <param name="collection">The collection's name.</param>
-    /// <param name="range">The items that are asked for.</param>
+    /// <param name="range">The requested items.</param>
     /// <param name="bytesMax">
-    /// The answer ends with the leaf that takes it beyond this length. Later long values of that leaf are left out.
-    /// The first long value of all is always sent.
+    /// The response ends with the leaf that makes it exceed this size. The remaining long values of that leaf are omitted.
+    /// The first long value of the response is always sent.
     /// </param>
-    /// <param name="to">Where it is written.</param>
+    /// <param name="to">The output buffer.</param>
     public static void Write(ReplicatedObject of, ObjectState state, string collection, StateRange range, int bytesMax, JsonBuffer to)
     {
         WriteName(state, collection, to);
         if (!state.TryGet(collection, out var tree)) return;
         var (first, last) = LeavesOf(tree, range);
         var valueOf = state.ValuesOf(of, collection);
-        // Values are looked up as they are needed, and what is long is only known then.
+        // Look up long values leaf by leaf, because the size of the response is only known as they are added.
         var values = new Dictionary<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>();
         long length = to.Length, place = tree.Leaves.Take(first).Sum(leaf => (long)leaf.Size);
         int end = first;
@@ -40,25 +42,25 @@ internal static class StateAnswer
                 length += item.Length;
             }
         }
-        // A plain null would be an empty value.
+        // The cast is needed, because a plain null would convert to an empty value.
         RangeProof.Write(tree, first, end - 1, item => values.TryGetValue(item.Held, out var value) ? (ReadOnlyMemory<byte>?)value : null, to);
     }
 
-    /// <summary>Writes the proof of a collection's root, or that there is none.</summary>
+    /// <summary>Writes the proof of a collection's root hash, or the proof that the collection does not exist.</summary>
     internal static void WriteName(ObjectState state, string collection, JsonBuffer to)
     {
         int leaf = state.Names.LeafOf(Encoding.UTF8.GetBytes(collection));
         RangeProof.Write(state.Names, leaf, leaf, _ => null, to);
     }
 
-    /// <summary>Reads and checks an answer that a peer sent. Never throws.</summary>
+    /// <summary>Reads and verifies a response that a peer sent. Never throws.</summary>
     /// <remarks>Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>, <see cref="RejectCode.HashMismatch"/>.</remarks>
-    /// <param name="head">The head that is believed.</param>
+    /// <param name="head">The trusted snapshot header.</param>
     /// <param name="collection">The collection's name.</param>
-    /// <param name="isKeyed">Whether it has keys.</param>
-    /// <param name="bytes">The answer.</param>
-    /// <param name="range">What is proven; without items where the collection holds nothing.</param>
-    /// <param name="why">The reason, if it is false.</param>
+    /// <param name="isKeyed">True if the collection has keys.</param>
+    /// <param name="bytes">The response.</param>
+    /// <param name="range">The proven items. The range has no items if the collection is empty.</param>
+    /// <param name="why">The reason, if the method returns false.</param>
     public static bool TryRead(
         StateHead head,
         string collection,
@@ -93,7 +95,7 @@ internal static class StateAnswer
         _ => throw new UnreachableException(range.ToString()),
     };
 
-    // In the leaves at the edges there are items that nobody asked for.
+    // Returns true if the item was requested. The first and last leaves can also contain items outside the range.
     private static bool IsIn(StateRange range, in TreeItem item, long end, int size) => range switch
     {
         StateRange.Keys(var from, var upTo) => StateTree.Compare(item.Key, from) >= 0 && StateTree.Compare(item.Key, upTo) <= 0,

@@ -3,25 +3,28 @@ using Hhs.Model.Types;
 
 namespace Hhs.Model.States;
 
-/// <summary>Answer about the changes of a range since an earlier state: the items that may differ.</summary>
+/// <summary>
+/// Writes and applies an incremental response for a snapshot range, which contains only the items that may have changed since an earlier snapshot.
+/// </summary>
 /// <remarks>
-/// With the others it comes to the whole range, and to the same proof as a <see cref="StateAnswer"/>. So nothing has to be trusted, and what is sent
-/// follows from what was written in the range, not from its size. Source: docs/protocol/states.md#changes.
+/// The receiver merges the changes with its unchanged items, and obtains the same proof as from a full <see cref="StateAnswer"/>.
+/// So the sender need not be trusted, and the response's size depends on the changes, not on the size of the range.
+/// Source: docs/protocol/states.md#changes.
 /// </remarks>
 internal static class StateChanges
 {
-    /// <summary>Writes the changes; false if it has to be answered in full.</summary>
-    /// <param name="of">The object, whose log has all of the version.</param>
-    /// <param name="state">Its state at the version.</param>
-    /// <param name="collection">The name of a collection with keys.</param>
-    /// <param name="range">Keys, or all.</param>
+    /// <summary>Writes the changes of a range. Returns false if a full response must be sent instead.</summary>
+    /// <param name="of">The object, whose log must contain the whole version.</param>
+    /// <param name="state">The object's snapshot at that version.</param>
+    /// <param name="collection">The name of a keyed collection.</param>
+    /// <param name="range">A range of keys, or all items.</param>
     /// <param name="since">The earlier version.</param>
-    /// <param name="bytesMax">If they take more they are not written.</param>
-    /// <param name="to">Where they are written.</param>
+    /// <param name="bytesMax">The maximum size of the changes. The method returns false if they are larger.</param>
+    /// <param name="to">The output buffer.</param>
     public static bool TryWrite(ReplicatedObject of, ObjectState state, string collection, StateRange range, DagVersion since, int bytesMax, JsonBuffer to)
     {
         if (!IsFor(range) || !state.TryGet(collection, out var tree) || !tree.IsKeyed) return false;
-        // What was touched is found by looking at each entry since.
+        // Limit the number of new entries, because finding the changed keys reads each of them.
         if (HistoryClock.Differences(since.Clock, state.Version.Clock).Sum(part => (long)part.Right - part.Left) > EntriesMax) return false;
         if (!TryTouched(of, state, collection, since, out var touched, out var find)) return false;
         var keys = new SortedSet<ReadOnlyMemory<byte>>(StateTree.ByKey);
@@ -48,11 +51,11 @@ internal static class StateChanges
         return to.Length <= bytesMax;
     }
 
-    /// <summary>Puts changes that a peer sent and the earlier items together to what would have been answered in full.</summary>
-    /// <remarks>Never throws; what comes out is still to be checked.</remarks>
-    /// <param name="changes">The changes.</param>
-    /// <param name="before">The items of the range in the earlier state.</param>
-    /// <param name="to">Where the answer is written.</param>
+    /// <summary>Merges the changes that a peer sent with the earlier items, and writes the equivalent full response.</summary>
+    /// <remarks>Returns false if the changes are malformed, and never throws. The caller must still verify the resulting response.</remarks>
+    /// <param name="changes">The received changes.</param>
+    /// <param name="before">The items of the range in the earlier snapshot.</param>
+    /// <param name="to">The output buffer for the full response.</param>
     public static bool TryApply(ReadOnlyMemory<byte> changes, IReadOnlyList<StateItem> before, JsonBuffer to)
     {
         if (!RangeProof.TryTakeCount(ref changes, out int length) || length > changes.Length) return false;
@@ -93,7 +96,9 @@ internal static class StateChanges
         }
     }
 
-    /// <summary>Whether changes can be asked for in such a range: others are of different items each time.</summary>
+    /// <summary>
+    /// Returns true if changes can be requested for the range. Ranges by position do not qualify, because they cover different items at each version.
+    /// </summary>
     public static bool IsFor(StateRange range) => range is StateRange.Keys or StateRange.Places(0, int.MaxValue);
 
     private static bool TryTouched(
@@ -107,13 +112,13 @@ internal static class StateChanges
         (keys, find) = ([], static _ => null);
         var changed = of.StateSince(since, state.Version);
         var now = changed is null ? of.CollectionAt(state.Version, collection) : changed.FirstOrDefault(each => each.Name == collection);
-        if (now is null) return changed is not null;   // nobody touched it
+        if (now is null) return changed is not null;   // If the type lists its changed collections, this collection is unchanged.
         if (now is not { TouchedSince: { } touched, Find: { } found }) return false;
         (keys, find) = (touched(since), found);
         return true;
     }
 
-    // The items beside the range that are in a leaf with some of it.
+    // Writes the items that are outside the range but share a leaf with it. The receiver needs them to rebuild that leaf.
     private static void WriteEdge(IEnumerable<TreeItem> items, JsonBuffer to)
     {
         TreeItem[] edge = [.. items];

@@ -5,10 +5,12 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.States;
 
-/// <summary>Somebody's signed word that a version of an object comes to a state. Whoever has one knows that the signature is good.</summary>
+/// <summary>
+/// A signed snapshot: its author's statement that an object has a given root hash at a given version. Every instance has a valid signature.
+/// </summary>
 /// <remarks>
-/// It travels beside the log and never in it. Who has the log can check it: a wrong one, with the log, proves that its author lied.
-/// Source: docs/protocol/states.md#claims.
+/// A signed snapshot is sent separately and is never part of the log. Any replica with the full log can check it.
+/// A wrong snapshot, together with the log, proves that its author lied. Source: docs/protocol/states.md#claims.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class StateClaim
 {
@@ -16,20 +18,20 @@ namespace Hhs.Model.States;
 
     private StateClaim(StateHead head, PublicKey author, string signature) => (Head, Author, _signature) = (head, author, signature);
 
-    /// <summary>What is claimed.</summary>
+    /// <summary>The snapshot header that was signed.</summary>
     public StateHead Head { get; }
 
-    /// <summary>The key of who claims it.</summary>
+    /// <summary>The signer's public key.</summary>
     public PublicKey Author { get; }
 
-    /// <summary>Claims a state.</summary>
+    /// <summary>Signs a snapshot header.</summary>
     public static StateClaim Make(StateHead head, SecretKey author) => new(head, author.PublicKey, Convert.ToBase64String(author.Sign(MessageOf(head))));
 
-    /// <summary>The claim as JSON.</summary>
+    /// <summary>Returns the signed snapshot as JSON.</summary>
     public Literal.Map ToLiteral() => Literal.Map.Of(
         (SignedPayload.Author, Author.KeyId.ToString()), (KeyField, Author.ToBase64()), (SignedPayload.Signature, _signature), ("state", Head.ToLiteral()));
 
-    /// <summary>Reads what a peer sent, and verifies it. Never throws.</summary>
+    /// <summary>Reads a signed snapshot that a peer sent, and verifies its signature. Returns false if it is invalid, and never throws.</summary>
     /// <remarks>Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>, <see cref="RejectCode.BadSignature"/>.</remarks>
     public static bool TryRead(Literal literal, [NotNullWhen(true)] out StateClaim? claim, out Reject why)
     {

@@ -3,8 +3,8 @@ using Hhs.Model.Types;
 
 namespace Hhs.Model.States;
 
-/// <summary>Builder of one version's state, piece by piece: there can be millions of items, and other things to do as well.</summary>
-/// <remarks>The object may grow meanwhile: what a version holds stays as it is.</remarks>
+/// <summary>Builds an object's snapshot in small steps, so that millions of items do not block other work.</summary>
+/// <remarks>The log may grow between steps, because new entries do not change the contents of an existing version.</remarks>
 internal sealed class StateMaker
 {
     private readonly ReplicatedObject _of;
@@ -12,9 +12,9 @@ internal sealed class StateMaker
     private readonly ObjectState? _before;
     private readonly IEnumerator<object?> _steps;
 
-    /// <param name="of">The object: a root, not a nested one.</param>
-    /// <param name="at">The version; not the empty one.</param>
-    /// <param name="before">The state of an earlier version, from which this one can be made; null for none.</param>
+    /// <param name="of">A top-level object, not a nested object.</param>
+    /// <param name="at">The version, which must not be empty.</param>
+    /// <param name="before">The snapshot of an earlier version to update, or null to build from scratch.</param>
     public StateMaker(ReplicatedObject of, DagVersion at, ObjectState? before)
     {
         var log = of.Scope.Log;
@@ -23,11 +23,13 @@ internal sealed class StateMaker
         _steps = Steps().GetEnumerator();
     }
 
-    /// <summary>The state; null until it is made.</summary>
+    /// <summary>The finished snapshot, or null while it is being built.</summary>
     public ObjectState? State { get; private set; }
 
-    /// <summary>Goes on by so many items; answers whether the state is made.</summary>
-    /// <exception cref="MissingDependencyException">An observed object is not here. It cannot go on after that.</exception>
+    /// <summary>Processes up to the given number of items. Returns true if the snapshot is finished.</summary>
+    /// <exception cref="MissingDependencyException">
+    /// A referenced object, such as the permissions object, is not available locally. The builder cannot continue afterwards.
+    /// </exception>
     public bool GoOn(int items)
     {
         while (State is null && items-- > 0) _steps.MoveNext();
@@ -36,14 +38,14 @@ internal sealed class StateMaker
 
     private IEnumerable<object?> Steps()
     {
-        // There can be as many collections as there are nested objects, so what a type does not name stays as it is, unlooked at.
+        // There can be a collection for every nested object. So collections that the type does not report as changed are reused without being read.
         var since = _before is null ? null : _of.StateSince(_before.Version, _at);
         var kept = since is null ? null : _before;
         var trees = new Dictionary<string, StateTree>(kept?.Trees ?? [], StringComparer.Ordinal);
         var rows = new Dictionary<string, Dictionary<ContentHash, ReadOnlyMemory<byte>>>(kept?.Rows ?? [], StringComparer.Ordinal);
         var sources = new Dictionary<string, object>(kept?.Sources ?? [], StringComparer.Ordinal);
         var empty = StateTree.Build(_of.Id, isKeyed: true, []);
-        var named = new SortedSet<string>(StringComparer.Ordinal);   // names are ASCII, so this is the order of their bytes
+        var named = new SortedSet<string>(StringComparer.Ordinal);   // Names are ASCII, so ordinal order equals byte order.
         foreach (var collection in since ?? _of.StateAt(_at))
         {
             string name = collection.Name;
@@ -56,8 +58,9 @@ internal sealed class StateMaker
             }
             else if (tree is not null && collection is { TouchedSince: { } touched, Find: { } find })
             {
-                // Found in the order in which they were written: in any other, each payload costs as much to read as its neighbours together.
-                // And each once: a thousand who wrote the same side by side would each have all of them compared.
+                // Look up keys in the order in which they were written.
+                // In any other order, each payload costs as much to read as all its stored neighbours together.
+                // Look up each key only once. Otherwise 1000 concurrent writes of one key would each compare all 1000.
                 var changes = new SortedDictionary<ReadOnlyMemory<byte>, StateItem?>(StateTree.ByKey);
                 foreach (var key in touched(_before!.Version))
                 {
