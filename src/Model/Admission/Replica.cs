@@ -261,12 +261,12 @@ namespace Hhs.Model.Types;
     private Judgement AdmitCreate(Entry entry)
     {
         if (entry.Hash != Id)
-            return Refuse(RejectCode.InvalidOperation, "the first entry of an object must be the create entry that its id names");
+            return Refuse(RejectCode.InvalidOperation, "the first entry of an object must be the create entry whose hash is the object's id");
         if (entry.Payload is not Literal.Map create
             || create.Text("action") != "create"
             || create.Text("type") is not { } typeId)
         {
-            return Refuse(RejectCode.InvalidOperation, "a create payload has an action 'create' and a type");
+            return Refuse(RejectCode.InvalidOperation, "a create payload must have the action 'create' and a type");
         }
         // An object of an unknown type is stored and relayed without being interpreted, unless the registry forbids that.
         IReplicatedType? type = _types.TryGet(typeId, out var known) ? known : null;

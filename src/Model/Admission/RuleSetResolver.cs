@@ -116,7 +116,7 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
     private static bool IsAssumed(string storedName) => storedName.EndsWith(AssumedSuffix, StringComparison.Ordinal);
 
     private static InvalidDataException Unsupported(string rules) =>
-        new($"the object follows the rules of the original at {Reject.Excerpt(rules)}, which are not known here: install a newer release");
+        new($"the object follows the rules of TypeScript version {Reject.Excerpt(rules)}, which this release does not support: install a newer release");
 
     /// <summary>The key of the tag that records the rule set, on the create entry and on the deciding entry.</summary>
     public const string TagKey = "rules";

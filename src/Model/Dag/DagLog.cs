@@ -337,7 +337,7 @@ public sealed class DagLog
     /// <exception cref="ArgumentException">No version is given.</exception>
     public DagVersion Meet(params ReadOnlySpan<DagVersion> versions)
     {
-        if (versions.Length == 0) throw new ArgumentException("the meet of no version is not defined", nameof(versions));
+        if (versions.Length == 0) throw new ArgumentException("at least one version is required", nameof(versions));
         var meet = MinimalCover(versions[0]);
         // With many concurrent versions, the first two usually give the result, so the others need only a cheap inclusion test.
         foreach (var version in versions[1..])

@@ -16,5 +16,5 @@ namespace Hhs.Model.Json.Converters;
     /// <exception cref="NotSupportedException">Always.</exception>
     public override void Write(Utf8JsonWriter writer, DagVersion value, JsonSerializerOptions options) => throw new NotSupportedException(Why);
 
-    private const string Why = "a version is for the log that made it: write its Position";
+    private const string Why = "a DagVersion is valid only for the log that created it: serialize its Position instead";
 }

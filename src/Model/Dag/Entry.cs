@@ -112,8 +112,8 @@ public sealed class Entry
         if (spelling is null || Difference == TextDifference.None) return null;
         if (CanonicalJson.IsHashOf(Header.PayloadHash, Payload, spelling)) return null;
         return spelling == Spelling.Ours
-            ? new(RejectCode.HashMismatch, $"the payload of entry {Hash.Short} is spelled as in objects of other types")
-            : new(RejectCode.OtherVersion, $"the payload of entry {Hash.Short} is spelled as another version of the original does");
+            ? new(RejectCode.HashMismatch, $"the payload of entry {Hash.Short} is hashed in a form of canonical JSON that its type does not use")
+            : new(RejectCode.OtherVersion, $"the payload of entry {Hash.Short} is hashed in the format of a different TypeScript version");
     }
 
     private const TextDifference Unknown = (TextDifference)(-1);

@@ -34,7 +34,7 @@ namespace Hhs.Model.Json.Converters;
         var header = new Header(
             names.Hash(map, nameof(Header.PayloadHash)),
             PositionConverter.Read(names.Get<Literal.Array>(map, nameof(Header.PrevEntryHashes))));
-        return header.Hash == names.Hash(map, nameof(Header.Hash)) ? header : throw new JsonException("the header does not hash to its name");
+        return header.Hash == names.Hash(map, nameof(Header.Hash)) ? header : throw new JsonException("the header does not match its hash");
     }
 }
 

@@ -28,7 +28,7 @@ internal sealed class Numbering<T>
         {
             int slot = values[number].GetHashCode() & mask;
             for (; slots[slot] != 0; slot = (slot + 1) & mask)
-                if (values[slots[slot] - 1].Equals(values[number])) throw new ArgumentException("a value is there twice", nameof(values));
+                if (values[slots[slot] - 1].Equals(values[number])) throw new ArgumentException("a value occurs twice", nameof(values));
             slots[slot] = number + 1;
         }
         (_slots, Count) = (slots, count);

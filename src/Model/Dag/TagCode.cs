@@ -76,7 +76,7 @@ namespace Hhs.Model.Dag;
     private static int PutText(string text, Span<byte> to, int bytesMax)
     {
         int length = Encoding.UTF8.GetBytes(text, to[2..]);
-        if (length > bytesMax) throw new ArgumentException($"a tag part of {length} bytes", nameof(text));
+        if (length > bytesMax) throw new ArgumentException($"a tag's key or value of {length} bytes is too long", nameof(text));
         BinaryPrimitives.WriteUInt16BigEndian(to, (ushort)length);
         return 2 + length;
     }

@@ -13,7 +13,7 @@ namespace Hhs.Model.Identity;
     public static byte[] PublicKeyOf(ReadOnlySpan<byte> scalar)
     {
         var key = new byte[SizeBytes];
-        if (!TryAgree(scalar, BasePoint, key)) throw new ArgumentException("no usable scalar", nameof(scalar));
+        if (!TryAgree(scalar, BasePoint, key)) throw new ArgumentException("the scalar gives no valid public key", nameof(scalar));
         return key;
     }
 

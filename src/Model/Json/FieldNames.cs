@@ -43,7 +43,7 @@ namespace Hhs.Model.Json.Converters;
     {
         double number = Get<Literal.Number>(map, name).Value;
         bool isWhole = number is >= 0 and <= int.MaxValue && number == Math.Truncate(number);
-        return isWhole ? (int)number : throw new JsonException($"'{this[name]}' is no whole number");
+        return isWhole ? (int)number : throw new JsonException($"'{this[name]}' is not a non-negative whole number");
     }
 
     internal static ContentHash HashOf(Literal literal) =>

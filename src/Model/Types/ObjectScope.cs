@@ -109,7 +109,7 @@ public sealed class ObjectScope
     public ObjectScope SeenThrough(Func<int, bool> isLive) =>
         Parent is null
             ? new(Id, Log, _payloads, Types, Foreign) { IsLive = isLive, Nonces = Nonces, Held = Held, Rules = Rules, AreRulesFound = AreRulesFound }
-            : throw new InvalidOperationException("a nested object is seen through its container");
+            : throw new InvalidOperationException("a nested object's entries cannot be filtered: call SeenThrough on the root object's scope");
 
     /// <summary>
     /// Returns a predicate for the entries that take effect as judged from a version, combining the object's and its containers'

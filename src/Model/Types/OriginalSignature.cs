@@ -17,7 +17,8 @@ internal static class OriginalSignature
     /// <exception cref="ArgumentException">The rule set signs the predecessors, but there are none. The TypeScript version refuses such an entry.</exception>
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope scope, Position prevEntryHashes)
     {
-        if (scope.Rules.BindsSignatures && prevEntryHashes.Count == 0) throw new ArgumentException("a signed entry has predecessors", nameof(prevEntryHashes));
+        if (scope.Rules.BindsSignatures && prevEntryHashes.Count == 0)
+            throw new ArgumentException("a signed entry needs predecessors", nameof(prevEntryHashes));
         var authored = payload.With(SignedPayload.Author, author.KeyId.ToString());
         return authored.With(SignedPayload.Signature, Convert.ToBase64String(author.Sign(MessageOf(authored, scope.Rules, scope, prevEntryHashes))));
     }
@@ -35,7 +36,9 @@ internal static class OriginalSignature
             if (other.BindsSignatures == scope.Rules.BindsSignatures) continue;
             // Refuse weak keys, because their signatures fit every message and so do not reveal the rule set.
             if (!TryVerify(payload, key, other with { RefusesWeakSignatures = true }, scope, prevEntryHashes, out _)) continue;
-            why = new(RejectCode.OtherVersion, $"it was signed as the original does at {other.Name}, and the object follows the rules of {scope.Rules.Name}");
+            why = new(
+                RejectCode.OtherVersion,
+                $"it was signed by the rules of TypeScript version {other.Name}, but the object follows the rules of {scope.Rules.Name}");
             return false;
         }
         return false;
@@ -47,7 +50,7 @@ internal static class OriginalSignature
         why = default;
         if (scope.Proven.Holds(payload, key, BindingOf(rules, scope, prevEntryHashes))) return true;
         if (!SignedPayload.TryReadSignature(payload, key, out byte[]? signature, out why)) return false;
-        if (rules.BindsSignatures && prevEntryHashes.Count == 0) return Reject.Refuse(RejectCode.BadSignature, "a signed entry has predecessors", out why);
+        if (rules.BindsSignatures && prevEntryHashes.Count == 0) return Reject.Refuse(RejectCode.BadSignature, "a signed entry needs predecessors", out why);
         return key.TryVerify(MessageOf(payload, rules, scope, prevEntryHashes), signature, rules.RefusesWeakSignatures, out why);
     }
 

@@ -28,7 +28,7 @@ public sealed class MisfitTests
         foreach (var node in (HhsNode[])[old, today])
         {
             await Eventually.Holds(
-                async () => (await node.PeersAsync()) is [{ Note: { } note }] && note.Contains("is not synced with it: it was signed as the original does", StringComparison.Ordinal),
+                async () => (await node.PeersAsync()) is [{ Note: { } note }] && note.Contains("is not synced with it: it was signed by the rules of TypeScript", StringComparison.Ordinal),
                 "the peer's note says why");
         }
 

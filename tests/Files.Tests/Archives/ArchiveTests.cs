@@ -82,7 +82,7 @@ public sealed class ArchiveTests : Scratch
         Assert.Equal(1, report.Objects[0].New);
         await File.WriteAllBytesAsync(At("b.hhs"), Pack(Archive(other.Hash.ToString(), create)));
         report = await Node.ImportArchiveAsync(At("b.hhs"));
-        Assert.Contains("its id names", report.Stopped!.Message, StringComparison.Ordinal);
+        Assert.Contains("whose hash is the object's id", report.Stopped!.Message, StringComparison.Ordinal);
         Assert.Equal([create.Hash], (await Node.ObjectsAsync()).Select(o => o.Id));
     }
 

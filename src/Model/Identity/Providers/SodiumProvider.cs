@@ -51,7 +51,7 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
         publicKey.CopyTo(pair[32..]);
         fixed (byte* p = pair, m = message, s = signature)
         {
-            if (_sign(s, null, m, (ulong)message.Length, p) != 0) throw new InvalidOperationException("libsodium did not sign");
+            if (_sign(s, null, m, (ulong)message.Length, p) != 0) throw new InvalidOperationException("libsodium failed to sign");
         }
         CryptographicOperations.ZeroMemory(pair);
     }
@@ -61,7 +61,7 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
         Span<byte> pair = stackalloc byte[64];
         fixed (byte* p = pair, k = publicKey, d = seed)
         {
-            if (_seedKeyPair(k, p, d) != 0) throw new InvalidOperationException("libsodium made no key");
+            if (_seedKeyPair(k, p, d) != 0) throw new InvalidOperationException("libsodium failed to derive the key");
         }
         CryptographicOperations.ZeroMemory(pair);
     }

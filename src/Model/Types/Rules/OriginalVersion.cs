@@ -20,7 +20,7 @@ public static class OriginalVersion
     {
         rules = version == Newest ? RuleSet.Newest : RuleSet.Find(version);
         string known = $"{string.Join(", ", Known)}, or {Newest}";
-        why = rules is null ? $"'{Reject.Excerpt(version)}' is no version of the original that is known here: it can be {known}" : "";
+        why = rules is null ? $"'{Reject.Excerpt(version)}' is not a supported TypeScript version: it can be {known}" : "";
         return rules is not null;
     }
 
