@@ -4,7 +4,7 @@ using Hhs.Node.Commands;
 
 namespace Hhs.Node;
 
-/// <summary>A command line, parsed once, with the kind of its command.</summary>
+/// <summary>A parsed command line, together with the information on where its command can run.</summary>
 internal sealed class CommandCall
 {
     private CommandCall(string[] arguments, ParseResult parsed)
@@ -14,7 +14,7 @@ internal sealed class CommandCall
         OnStore = KindOnStore();
     }
 
-    /// <summary>The arguments, as a running node gets them.</summary>
+    /// <summary>The arguments in the form in which they are forwarded to a running node.</summary>
     public string[] Arguments { get; }
 
     public ParseResult Parsed { get; }
@@ -22,16 +22,18 @@ internal sealed class CommandCall
     /// <summary>The names of the executable, the command and the subcommand.</summary>
     public IReadOnlyList<string> Words { get; }
 
-    /// <summary>The kind of the command if a running node can carry it out; otherwise null.</summary>
+    /// <summary>The command's table entry if a running node can execute the command; otherwise null.</summary>
     public CommandKind? OnStore { get; }
 
     public bool IsJson => Parsed.GetValue(GlobalOptions.Json);
 
-    /// <summary>Parses with all commands.</summary>
+    /// <summary>Parses the arguments against the complete command tree.</summary>
     public static CommandCall Of(string[] arguments) => Parse(Root.Value, InputText.Plain(arguments));
 
-    /// <summary>Parses the arguments of this process. It makes only the command that they name: making all takes longer than most commands run.</summary>
-    /// <remarks>Mistakes, help and directives such as [suggest] need all commands.</remarks>
+    /// <summary>
+    /// Parses the arguments of this process, and builds only the command that they name, because building all commands takes longer than most commands run.
+    /// </summary>
+    /// <remarks>Parse errors, help and directives such as [suggest] fall back to the complete command tree.</remarks>
     public static CommandCall OfProcess(string[] arguments)
     {
         bool mayNameOne = arguments is [[not '[', ..], ..];
@@ -44,14 +46,14 @@ internal sealed class CommandCall
         return isThatCommand && parsed.GetResult(Helps) is null ? new(plain, parsed) : Of(arguments);
     }
 
-    /// <summary>The same call with the arguments that a <see cref="PreparedCommand"/> has completed. Unchanged ones are not parsed again.</summary>
+    /// <summary>Returns the call for the arguments that a <see cref="PreparedCommand"/> has completed. Unchanged arguments are not parsed again.</summary>
     public CommandCall With(string[] prepared) => ReferenceEquals(prepared, Arguments) ? this : Parse(Parsed.RootCommandResult.Command, prepared);
 
     private static CommandCall Parse(Command root, string[] arguments) => new(arguments, root.Parse(arguments, NoResponseFiles));
 
     private CommandKind? KindOnStore()
     {
-        bool isOwnAction = Parsed.Action == Parsed.CommandResult.Command.Action;   // else it is --help, --version or a mistake
+        bool isOwnAction = Parsed.Action == Parsed.CommandResult.Command.Action;   // Any other action is --help, --version or a parse error.
         if (!isOwnAction || Words is not [_, var name, ..]) return null;
         var kind = CommandTable.All[name];
         return kind.Store != StoreUse.Own && kind.When(Parsed) ? kind : null;
@@ -80,12 +82,12 @@ internal sealed class CommandCall
         return root;
     }
 
-    /// <summary>All commands. There is one root for the life of the process: an option keeps every command that it was ever put into.</summary>
+    /// <summary>The complete command tree. It is built once per process, because an option holds a reference to every command that it was added to.</summary>
     public static readonly Lazy<RootCommand> Root = new(MakeRoot);
 
-    /// <summary>Stands in for the parser's own option, which loads its texts.</summary>
+    /// <summary>A replacement for the parser's built-in help option, which would load its text resources at startup.</summary>
     public static readonly Option<string> Helps = new("--help", "-h", "/h", "-?", "/?") { Arity = ArgumentArity.Zero, Recursive = true };
 
-    // An element may start with '@'.
+    // Response files are disabled, because a value such as a set element may start with '@'.
     private static readonly ParserConfiguration NoResponseFiles = new() { ResponseFileTokenReplacer = null };
 }

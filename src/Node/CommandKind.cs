@@ -1,25 +1,27 @@
 namespace Hhs.Node;
 
-/// <summary>The way in which a command comes to its store while another process has it.</summary>
+/// <summary>Specifies how a command accesses the store while another process has the store open.</summary>
 internal enum StoreUse
 {
-    /// <summary>It runs a node of its own, or needs no store.</summary>
+    /// <summary>The command always runs in its own process. It starts its own node, or needs no store.</summary>
     Own,
 
-    /// <summary>The running node carries it out, and asks for standard input when the command reads it.</summary>
+    /// <summary>The running node executes the command, and requests the caller's standard input when the command reads it.</summary>
     Served,
 
-    /// <summary>The same, and it only reads: a copy of the store does where the other process takes no commands.</summary>
+    /// <summary>Like <see cref="Served"/>, but the command only reads. If the other process accepts no commands, a copy of the store is read.</summary>
     ServedOrCopy,
 }
 
-/// <summary>Place of a command in <c>hhs --help</c>. In lower case, the name is what <c>hhs help</c> takes.</summary>
+/// <summary>
+/// The section of <c>hhs --help</c> that lists a command. <c>hhs help</c> accepts the groups after <c>Basics</c> by their lower-case names.
+/// </summary>
 internal enum HelpGroup
 {
-    /// <summary>The command is in no list.</summary>
+    /// <summary>The help does not list the command.</summary>
     None,
 
-    /// <summary>The command has an example on the first screen.</summary>
+    /// <summary>The command has an example on the first help screen.</summary>
     Basics,
 
     Edit,
@@ -32,18 +34,21 @@ internal enum HelpGroup
     Demos,
 }
 
-/// <summary>A command of <c>hhs</c>, and which process carries it out.</summary>
-/// <param name="Make">Makes its options and its action.</param>
-/// <param name="Store">How it comes to the store.</param>
-/// <param name="Group">Where the help lists it.</param>
+/// <summary>An entry of the command table: how to build a command of <c>hhs</c>, and which process executes it.</summary>
+/// <param name="Make">Builds the command with its options and its action.</param>
+/// <param name="Store">How the command accesses the store.</param>
+/// <param name="Group">The help section that lists the command.</param>
 internal sealed record CommandKind(Func<Command> Make, StoreUse Store, HelpGroup Group)
 {
-    /// <summary>Whether it needs the store with these options.</summary>
+    /// <summary>Returns whether a running node can execute the command with the given options.</summary>
     public Func<ParseResult, bool> When { get; init; } = _ => true;
 
-    /// <summary>Whether it draws on the caller's terminal with these options. It then stays in that process, and asks the node itself.</summary>
+    /// <summary>
+    /// Returns whether the command draws a live display with the given options.
+    /// Such a command stays in the caller's process, and queries the node from there.
+    /// </summary>
     public Func<ParseResult, bool> DrawsHere { get; init; } = _ => false;
 
-    /// <summary>Whether it has something to do after Ctrl-C, so that the process is not ended for it.</summary>
+    /// <summary>Whether the command handles Ctrl-C by itself. If so, the shutdown watchdog does not end the process.</summary>
     public bool EndsItself { get; init; }
 }

@@ -10,10 +10,10 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node;
 
-/// <summary>All commands of <c>hhs</c>. No other list names them.</summary>
+/// <summary>The registry of all commands of <c>hhs</c>. Parsing, help and forwarding to a running node all read this table.</summary>
 internal static class CommandTable
 {
-    /// <summary>The commands by name, in the order of the help.</summary>
+    /// <summary>The commands by name, in the order in which the help lists them.</summary>
     public static readonly OrderedDictionary<string, CommandKind> All = new(StringComparer.Ordinal)
     {
         ["create"] = new(CreateCommand.Make, StoreUse.Served, HelpGroup.Basics),

@@ -4,7 +4,9 @@ using Hhs.Node.Commands;
 
 namespace Hhs.Node;
 
-/// <summary><c>hhs --help</c> and <c>hhs help</c>: a first screen of 40 lines, the commands of a group, or the options of a command.</summary>
+/// <summary>
+/// Implements <c>hhs --help</c> and <c>hhs help</c>, which print a first screen of 40 lines, the commands of a group, or the options of a command.
+/// </summary>
 internal static class HelpScreens
 {
     public static Command Make()
@@ -103,7 +105,7 @@ internal static class HelpScreens
         _ => throw new System.Diagnostics.UnreachableException($"{group}"),
     };
 
-    /// <summary>Action of <c>--help</c>: the first screen, or the parser's help of a command with the exit codes.</summary>
+    /// <summary>The action of <c>--help</c>. It prints the first screen, or for a command the parser's help followed by the exit codes.</summary>
     public sealed class OptionAction(HelpAction ofCommand) : SynchronousCommandLineAction
     {
         public override bool ClearsParseErrors => true;
@@ -123,7 +125,7 @@ internal static class HelpScreens
         }
     }
 
-    // One example for each command of HelpGroup.Basics. A test runs them in this order.
+    // Each command of HelpGroup.Basics has an example. A test runs the examples in this order.
     private const string Examples = """
         Local-first data: edit offline, sync peer to peer.
         Your data is in the folder ~/.hhs. For another folder, add --data DIR or set $HHS_DATA.

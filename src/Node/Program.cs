@@ -6,10 +6,10 @@ using Hhs.Node.Control;
 
 namespace Hhs.Node;
 
-/// <summary>Entry point of <c>hhs</c>: runs one command, and turns a failure into a message and an exit code.</summary>
+/// <summary>The entry point of <c>hhs</c>. It runs one command, and turns an exception into a message and an exit code.</summary>
 internal static class Program
 {
-    /// <summary>Runs a command: in the node that holds the store, if one is running, else here.</summary>
+    /// <summary>Runs a command in the node that has the store open, or in this process if no such node is running.</summary>
     public static async Task<int> Main(string[] args)
     {
         HandedFiles.LeaveOutClosed();
@@ -19,13 +19,15 @@ internal static class Program
         return await ExecuteAsync(CommandCall.OfProcess(args), StoreTurn.Patience, interrupt.Token);
     }
 
-    /// <summary>Runs a command, whoever asked for it.</summary>
+    /// <summary>Runs a command line with the default timeout for the store's lock, and returns the exit code.</summary>
     public static Task<int> ExecuteAsync(string[] args, CancellationToken cancel) => ExecuteAsync(args, StoreTurn.Patience, cancel);
 
-    /// <summary>Runs a command that waits so long for the store.</summary>
+    /// <summary>Runs a command line with the given timeout for the store's lock, and returns the exit code.</summary>
     public static Task<int> ExecuteAsync(string[] args, TimeSpan patience, CancellationToken cancel) => ExecuteAsync(CommandCall.Of(args), patience, cancel);
 
-    /// <summary>The <see cref="StoreCommands"/> of this program: those that a running node carries out for others.</summary>
+    /// <summary>
+    /// Implements <see cref="StoreCommands"/>: returns a function that runs the command, or null if a node cannot run it for another process.
+    /// </summary>
     public static Func<CancellationToken, Task<int>>? Served(string[] args)
     {
         var call = CommandCall.Of(args);
@@ -37,7 +39,8 @@ internal static class Program
         if (call.Parsed.Action is ParseErrorAction) return Misspelled(call);
         try
         {
-            if (CommandIo.Current is not null) return await DoAsync(call, patience, cancel);   // prepared by the process that it was typed in
+            // The caller's process has already prepared the arguments.
+            if (CommandIo.Current is not null) return await DoAsync(call, patience, cancel);
             InputText.RequireReadable(call.Arguments);
             using var late = call.OnStore is { EndsItself: false } ? new EndSoon(call.IsJson, cancel) : null;
             using var prepared = await PreparedCommand.PrepareAsync(call.Parsed, call.Arguments, cancel);
@@ -51,7 +54,8 @@ internal static class Program
         }
     }
 
-    // A node that is starting has the store before it can be asked, and one that is stopping still has it: then both ways are tried again.
+    // A starting node locks the store before it accepts commands, and a stopping node holds the lock after it has stopped accepting them.
+    // So the loop tries both again: forwarding the command, and running it in this process.
     private static async Task<int> DoAsync(CommandCall call, TimeSpan patience, CancellationToken cancel)
     {
         bool canCopy = CommandIo.Current is null && call.OnStore?.Store == StoreUse.ServedOrCopy;
@@ -65,7 +69,7 @@ internal static class Program
             }
             catch (ServedException)
             {
-                // That node does it.
+                // A node serves the store now, so the next iteration forwards the command to that node.
             }
             catch (JournalException held) when (canCopy && held.Fault == JournalFault.Locked)
             {
@@ -76,7 +80,8 @@ internal static class Program
         Task<int> HereAsync() => call.Parsed.InvokeAsync(OwnHandlers, cancel);
     }
 
-    // One process at a time holds a store. While a node serves it, that node carries out the commands.
+    // Only one process at a time can open a store, so the command is forwarded to the node that serves the store.
+    // Returns the exit code, or null if the command must run in this process.
     private static async Task<int?> ElsewhereAsync(CommandCall call, CancellationToken cancel)
     {
         if (CommandIo.Current is not null) return null;
@@ -92,7 +97,7 @@ internal static class Program
         return ExitCode.BadInput;
     }
 
-    // Checked first: later steps need files of their own, and would report those as missing, or as a bug.
+    // The limit on open files is checked first. Later steps open files too, and would report the failure as a missing file or as a bug.
     private static int TooFewFiles()
     {
         Failure.Write(Console.Error, json: false, ExitCode.Store, OpenFiles.TooFew(OpenFiles.ForCommands));

@@ -7,19 +7,19 @@ using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonPro
 
 namespace Hhs.Node.Clustering;
 
-/// <summary>Cluster Bootstrap of Akka.Management, for a node without seeds. The health port is its contact point (decision 066).</summary>
+/// <summary>Runs Akka.Management's Cluster Bootstrap for a node without seed nodes. The health port is the node's contact point (decision 066).</summary>
 internal static class Bootstrap
 {
     public static bool IsNeeded(Config config) => config.GetStringList("hhs.cluster.seeds", []).Count == 0;
 
-    /// <summary>Begins to look for the cluster by <c>akka.discovery.method</c>.</summary>
+    /// <summary>Starts discovering the cluster with the method in <c>akka.discovery.method</c>.</summary>
     public static async Task StartAsync(ActorSystem system, string? health)
     {
         if (health is null) throw CommandException.BadInput("nodes without seeds find each other at their health ports: give --health ADDRESS:PORT");
         var self = new UriBuilder(health) { Host = Akka.Cluster.Cluster.Get(system).SelfAddress.Host };
         try
         {
-            // Asking for the routes is the only way to tell Bootstrap which contact point is its own.
+            // Requesting the routes is the only way to give Cluster Bootstrap the address of its own contact point.
             _ = ClusterBootstrap.Get(system).Routes(ManagementRouteProviderSettings.Create(self.Uri, readOnly: true));
             await ClusterBootstrap.Get(system).Start();
         }
@@ -29,7 +29,7 @@ internal static class Bootstrap
         }
     }
 
-    /// <summary>Answer of /bootstrap/seed-nodes: the members that a new node can join.</summary>
+    /// <summary>Returns the JSON response of /bootstrap/seed-nodes, which lists the members that a new node can join.</summary>
     public static string SeedNodesOf(ActorSystem system)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
@@ -39,7 +39,7 @@ internal static class Bootstrap
         return Newtonsoft.Json.JsonConvert.SerializeObject(new SeedNodes(cluster.SelfAddress, [.. seeds]));
     }
 
-    // Not in cluster.conf: there they would change an app's own Akka.Management.
+    // These defaults are not in cluster.conf, because there they would also change the Akka.Management settings of an app.
     public const string Defaults =
         """
         # Without a fallback port, Bootstrap looks up this machine's name. Several nodes may share a host.

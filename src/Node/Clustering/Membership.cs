@@ -10,33 +10,33 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Clustering;
 
-/// <summary>Cluster of the running node, as far as commands ask about it.</summary>
+/// <summary>The cluster operations that commands and the health endpoint need: starting a node, reading the status, and downing a member.</summary>
 internal static class Membership
 {
-    /// <summary>Whether a configuration says that the node is one of a cluster.</summary>
+    /// <summary>Returns whether the configuration makes the node part of a cluster.</summary>
     public static bool IsConfigured(Config config) => ClusterNode.IsConfigured(config);
 
-    /// <summary>Starts a node of a cluster; answers once it listens, which can be before it is a member.</summary>
+    /// <summary>Starts a cluster node. The task completes when the node listens, which can be before it has joined the cluster.</summary>
     public static Task<HhsNode> StartAsync(HhsSettings settings, Config config)
     {
-        // An identity made here would be another one than that of the other nodes.
+        // The identity file must exist, because all nodes share one identity and a new identity would differ from theirs.
         if (settings.Identity is null && IdentityFile.PathOf(settings) is { } file)
             settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw NoIdentity(file) };
         SpareThreads();
         return ClusterNode.StartAsync(settings, Bootstrap.IsNeeded(config) ? config.WithFallback(Bootstrap.Defaults) : config);
     }
 
-    // Objects and commands block pool threads while they read the database, hundreds at once when another node has died.
-    // The pool adds about one thread a second. Until then Akka's timers wait, heartbeats are late, and the nodes down one another.
-    // Npgsql waits, too: it sends all but the first statement of a batch from a pool thread.
+    // Objects and commands block pool threads while they read the database, hundreds at once after another node has died.
+    // The pool adds only about one thread a second. Meanwhile Akka's timers wait, heartbeats are late, and the nodes down one another.
+    // Npgsql would wait too, because it sends all but the first statement of a batch from a pool thread.
     private static void SpareThreads()
     {
         ThreadPool.GetMinThreads(out int workers, out int ports);
         ThreadPool.SetMinThreads(Math.Max(workers, ThreadsMin), ports);
     }
 
-    /// <summary>How the cluster stands: as /cluster/members says it, and as the cells of a table.</summary>
-    /// <exception cref="CommandException">The node is none of a cluster.</exception>
+    /// <summary>Returns the cluster's status, both as the JSON of /cluster/members and as table rows.</summary>
+    /// <exception cref="CommandException">The node is not part of a cluster.</exception>
     public static async Task<(JsonObject Json, IReadOnlyList<IReadOnlyList<string>> Rows)> DescribeAsync(HhsNode node)
     {
         if (!IsOne(node)) throw NotOne();
@@ -48,8 +48,8 @@ internal static class Membership
         ])]);
     }
 
-    /// <summary>Ids of the objects that are at the node.</summary>
-    /// <exception cref="CommandException">The node is none of a cluster, or did not say in time.</exception>
+    /// <summary>Returns the ids of the objects that this cluster node hosts.</summary>
+    /// <exception cref="CommandException">The node is not part of a cluster, or did not respond in time.</exception>
     public static async Task<IReadOnlyList<ContentHash>> ObjectsAsync(HhsNode node)
     {
         if (!IsOne(node)) throw NotOne();
@@ -64,7 +64,7 @@ internal static class Membership
         }
     }
 
-    /// <summary>Has the cluster go on without a node that is known to be dead.</summary>
+    /// <summary>Marks a member that is known to be dead as down, so that the cluster continues without it.</summary>
     public static void Down(HhsNode node, string address)
     {
         if (!IsOne(node)) throw NotOne();
@@ -78,7 +78,7 @@ internal static class Membership
         static string AddressOf(Akka.Cluster.Member member) => $"{member.Address.Host}:{member.Address.Port}";
     }
 
-    /// <summary>Done when the node is a member of its cluster no more, or none of a cluster's and has ended.</summary>
+    /// <summary>Returns a task that completes when the node is removed from its cluster, or when its actor system has terminated.</summary>
     public static Task RemovedAsync(HhsNode node)
     {
         if (!IsOne(node)) return node.System.WhenTerminated;
@@ -87,13 +87,16 @@ internal static class Membership
         return Task.WhenAny(removed.Task, node.System.WhenTerminated);
     }
 
-    /// <summary>Why the node stopped by itself, if it is of another kind than the others; null if it did not.</summary>
+    /// <summary>Returns the reason if the node shut itself down because it is incompatible with the other members; otherwise null.</summary>
     public static string? WhyItStopped(HhsNode node) => (CoordinatedShutdown.Get(node.System).ShutdownReason as UnlikeMemberReason)?.Text;
 
-    /// <summary>Answer of /cluster/members, a route that Akka.Management has only on the JVM; null if the node is none of a cluster.</summary>
+    /// <summary>
+    /// Returns the JSON response of /cluster/members, or null if the node is not part of a cluster. Akka.Management has this route only on the JVM.
+    /// </summary>
     public static async Task<string?> MembersAsync(HhsNode node) => IsOne(node) ? JsonLine.Of(Json(await ClusterStatus.OfAsync(node.System))) : null;
 
-    /// <summary>Answer of /bootstrap/seed-nodes; null without discovery. A node with seeds answers, too, so that a running cluster can change over.</summary>
+    /// <summary>Returns the JSON response of /bootstrap/seed-nodes, or null if the node has no cluster or no discovery method.</summary>
+    /// <remarks>A node with seed nodes responds too, so that a running cluster can migrate to discovery.</remarks>
     public static string? SeedNodes(HhsNode node) =>
         IsOne(node) && node.System.Settings.Config.HasPath("akka.discovery.method") ? Bootstrap.SeedNodesOf(node.System) : null;
 

@@ -1,25 +1,28 @@
 namespace Hhs.Node.Control;
 
-/// <summary>Standard input on its way to the node that carries out a command. Nothing is read before the command asks for it.</summary>
-/// <param name="from">The input.</param>
-/// <param name="to">The node.</param>
+/// <summary>Forwards the caller's standard input to the node that executes a command. Nothing is read before the command requests input.</summary>
+/// <param name="from">The caller's input.</param>
+/// <param name="to">The connection to the node.</param>
 internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
 {
     private bool _isFlowing;
 
-    /// <summary>An input, and whether somebody types it into this process's terminal.</summary>
+    /// <summary>The input to forward, and whether a user types it into this process's terminal.</summary>
     internal sealed record Source(TextReader Lines, bool IsTerminal);
 
-    /// <summary>The command waits for a line. A terminal gives one, since the next can be secret; a pipe gives all that it has.</summary>
-    /// <exception cref="OperationCanceledException">Ctrl-C was typed in the place of a secret.</exception>
+    /// <summary>
+    /// Handles the node's request for a line. A terminal supplies only one line, because the next line may be a secret. A pipe is forwarded to its end.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The user pressed Ctrl-C while typing a secret.</exception>
     public void Answer(bool isSecret)
     {
         if (!from.IsTerminal) Flow();
         else if (isSecret) TrySend(() => HiddenLine.Read(keepsTabs: true));
-        else _ = Task.Run(() => TrySend(from.Lines.ReadLine));   // reading a terminal cannot be cancelled: this ends with the process
+        // A read from a terminal cannot be cancelled, so this task may run until the process ends.
+        else _ = Task.Run(() => TrySend(from.Lines.ReadLine));
     }
 
-    /// <summary>A node of an older release never asks: it gets the input for those of its commands that read.</summary>
+    /// <summary>Starts forwarding the input at once if the command reads input, because a node of an older release never requests it.</summary>
     public void ToOlderRelease(string[] arguments)
     {
         if (arguments.Any(argument => argument is "--stdin" or "--words" or "device")) Flow();
@@ -35,7 +38,7 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
         });
     }
 
-    // False if nothing more is to be sent.
+    // Reads one line and sends it. Returns false if the input or the connection has ended.
     private bool TrySend(Func<string?> read)
     {
         try
@@ -46,7 +49,7 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
         }
         catch (Exception end) when (end is IOException or ObjectDisposedException)
         {
-            return false;   // the command has ended without reading all of it
+            return false;   // The command has ended without reading all of its input.
         }
     }
 

@@ -2,19 +2,23 @@ using System.Net.Sockets;
 
 namespace Hhs.Node.Control;
 
-/// <summary>Client of the control socket: has a command run by the node that holds the store.</summary>
+/// <summary>The client of the control socket. It forwards a command to the running node that has the store open.</summary>
 internal static class ControlClient
 {
-    /// <summary>Runs it there, with this process's input and output; null when no node is running on the store.</summary>
+    /// <summary>
+    /// Runs a command in the running node, with this process's input and output. Returns the exit code, or null if no node serves the store.
+    /// </summary>
     /// <param name="dataDirectory">The folder of the store.</param>
-    /// <param name="arguments">The command.</param>
-    /// <param name="howToGoOn">What the user is told to do if the node stops meanwhile; a sentence, or nothing.</param>
-    /// <param name="cancel">Ends the command, too.</param>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="howToGoOn">Advice that is appended to the error if the node stops during the command. It may be empty.</param>
+    /// <param name="cancel">Cancels the wait, and the command in the node.</param>
     public static Task<int?> TryRunAsync(string dataDirectory, string[] arguments, string howToGoOn, CancellationToken cancel) =>
         !HasSocket(dataDirectory) ? Task.FromResult<int?>(null)
             : TryRunAsync(dataDirectory, arguments, new(Console.In, IsTerminal: !Console.IsInputRedirected), howToGoOn, Console.Out, Console.Error, cancel);
 
-    /// <summary>Runs a command there for who reads what it says; null when no node is running on the store.</summary>
+    /// <summary>
+    /// Runs a command in the running node, and writes its output to the given writers. Returns the exit code, or null if no node serves the store.
+    /// </summary>
     public static Task<int?> TryRunAsync(
         string dataDirectory, string[] arguments, TextWriter output, TextWriter errors, CancellationToken cancel, TextReader? input = null) =>
         TryRunAsync(dataDirectory, arguments, new(input ?? TextReader.Null, IsTerminal: false), "", output, errors, cancel);
@@ -26,7 +30,7 @@ internal static class ControlClient
         if (socket is null) return null;
         await using var stream = new NetworkStream(socket);
         using var reader = new StreamReader(stream);
-        // The node is told of Ctrl-C by the end of what we say, and can still tell what it has done.
+        // Ctrl-C closes only the sending side of the socket. The node then cancels the command, and can still report the work that it finished.
         using var patience = new CancellationTokenSource();
         using var interrupted = cancel.Register(() =>
         {
@@ -51,19 +55,19 @@ internal static class ControlClient
             }
         }
         cancel.ThrowIfCancellationRequested();
-        // A node that was stopping has done nothing then.
+        // A node that sent no message has not started the command, usually because the node was stopping.
         if (!begun) return null;
         throw new CommandException(ExitCode.Store, $"the node that holds the store has stopped: repeat the command. Acknowledged writes are stored{howToGoOn}");
     }
 
-    /// <summary>Whether a node that takes commands runs on the store.</summary>
+    /// <summary>Returns whether a running node accepts commands for the store.</summary>
     public static bool IsServed(string dataDirectory)
     {
         using var socket = Connect(dataDirectory);
         return socket is not null;
     }
 
-    // Asked first: most commands find none, and need load nothing of the network.
+    // This is checked before connecting, because most commands find no socket file and then need not load the networking assemblies.
     private static bool HasSocket(string dataDirectory) => ControlServer.CanBeIn(dataDirectory) && File.Exists(ControlServer.PathIn(dataDirectory));
 
     private static Socket? Connect(string dataDirectory)
@@ -77,7 +81,7 @@ internal static class ControlClient
         }
         catch (SocketException)
         {
-            socket.Dispose();   // the file was left behind by a process that was killed
+            socket.Dispose();   // A killed process has left the socket file behind.
             return null;
         }
     }
@@ -95,7 +99,7 @@ internal static class ControlClient
         }
     }
 
-    // A node that ends with something of ours unread resets the connection.
+    // Returns null when the connection ends. A node that exits without reading all input resets the connection, which counts as an end too.
     private static async Task<string?> NextAsync(StreamReader reader, CancellationToken cancel)
     {
         try
@@ -116,9 +120,10 @@ internal static class ControlClient
         }
         catch (SocketException)
         {
-            // The node has gone.
+            // The node has already closed the connection.
         }
     }
 
-    private static readonly TimeSpan LastWords = TimeSpan.FromMinutes(1);   // what a busy node has begun to store; a second Ctrl-C does not wait
+    // The time that a busy node gets after Ctrl-C to finish the writes that it has begun. A second Ctrl-C ends the process at once.
+    private static readonly TimeSpan LastWords = TimeSpan.FromMinutes(1);
 }

@@ -2,20 +2,20 @@ using System.Collections.Concurrent;
 
 namespace Hhs.Node.Control;
 
-/// <summary>The standard input of a caller in another process, line by line.</summary>
-/// <param name="caller">Told when a line is waited for.</param>
+/// <summary>Reads, inside the running node, the standard input that a caller in another process sends line by line.</summary>
+/// <param name="caller">The connection on which a line is requested when the buffer is empty.</param>
 internal sealed class ControlInput(ControlOutput caller) : TextReader
 {
     private readonly BlockingCollection<string> _lines = new(LinesMax);
     private volatile string? _unreadable;
 
-    /// <summary>Adds a line; waits while the command is behind.</summary>
+    /// <summary>Adds a line to the buffer. Blocks while the buffer is full.</summary>
     public void Supply(string line, CancellationToken cancel) => _lines.Add(line, cancel);
 
-    /// <summary>Nothing more comes.</summary>
+    /// <summary>Marks the end of the input.</summary>
     public void End() => _lines.CompleteAdding();
 
-    /// <summary>The rest cannot be read, as the caller has found.</summary>
+    /// <summary>Ends the input with the caller's read error. The command gets that error after the buffered lines.</summary>
     public void End(string unreadable)
     {
         _unreadable = unreadable;
@@ -24,7 +24,7 @@ internal sealed class ControlInput(ControlOutput caller) : TextReader
 
     public override string? ReadLine() => Next(isSecret: false);
 
-    /// <summary>Reads a line that the caller's terminal does not show.</summary>
+    /// <summary>Reads a line that the caller's terminal does not echo.</summary>
     public string? ReadSecret() => Next(isSecret: true);
 
     private string? Next(bool isSecret)

@@ -3,8 +3,11 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Node.Control;
 
-/// <summary>Message between a command and a running node on the control socket: one JSON object a line.</summary>
-/// <remarks>The caller runs a command and supplies its input; the node answers with its output and exit code. Whoever hangs up cancels.</remarks>
+/// <summary>A message on the control socket, between a calling process and a running node. Each message is one line of JSON.</summary>
+/// <remarks>
+/// The caller sends a command and its input. The node responds with the output and the exit code.
+/// Either side cancels the command by closing the connection.
+/// </remarks>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "say")]
 [JsonDerivedType(typeof(Begun), "begun")]
 [JsonDerivedType(typeof(End), "end")]
@@ -17,45 +20,46 @@ namespace Hhs.Node.Control;
 [JsonDerivedType(typeof(Wanted), "wanted")]
 internal abstract record ControlMessage
 {
-    /// <summary>The node carries the command out: it must not be given to another.</summary>
-    /// <param name="AsksForInput">Whether the node says <see cref="Wanted"/>. Older releases do not.</param>
+    /// <summary>The node has started the command, so the caller must not run the command anywhere else.</summary>
+    /// <param name="AsksForInput">Whether the node requests input with <see cref="Wanted"/>. Older releases do not.</param>
     public sealed record Begun(bool AsksForInput = false) : ControlMessage;
 
-    /// <summary>The standard input has ended.</summary>
+    /// <summary>The caller's standard input has ended.</summary>
     public sealed record End : ControlMessage;
 
-    /// <summary>Text for the standard error.</summary>
+    /// <summary>Text for the caller's standard error.</summary>
     public sealed record Error(string Text) : ControlMessage;
 
-    /// <summary>The command has ended.</summary>
+    /// <summary>The command has ended with an exit code.</summary>
     public sealed record Exit(int Code) : ControlMessage;
 
-    /// <summary>A line of the standard input.</summary>
+    /// <summary>A line of the caller's standard input.</summary>
     public sealed record Input(string Line) : ControlMessage;
 
-    /// <summary>Text for the standard output.</summary>
+    /// <summary>Text for the caller's standard output.</summary>
     public sealed record Output(string Text) : ControlMessage;
 
-    /// <summary>Run a command.</summary>
+    /// <summary>The caller's request to run a command line.</summary>
     public sealed record Run(string[] Arguments) : ControlMessage;
 
-    /// <summary>The rest of the standard input cannot be read.</summary>
+    /// <summary>The caller cannot read the rest of its standard input.</summary>
     public sealed record Unreadable(string Why) : ControlMessage;
 
-    /// <summary>The command waits for a line of the standard input.</summary>
-    /// <param name="IsSecret">Whether a terminal is not to show it.</param>
+    /// <summary>The node's request for a line of the caller's standard input.</summary>
+    /// <param name="IsSecret">Whether the caller's terminal must not echo the line.</param>
     public sealed record Wanted(bool IsSecret) : ControlMessage;
 
     public string ToLine() => JsonSerializer.Serialize(this);
 
-    /// <summary>Reads a line; null when it is none of the messages.</summary>
+    /// <summary>Parses a line of JSON. Returns null if the line is not a known message.</summary>
     public static ControlMessage? FromLine(string line)
     {
         try
         {
             return JsonSerializer.Deserialize<ControlMessage>(line);
         }
-        catch (Exception failure) when (failure is JsonException or NotSupportedException)   // the latter where it does not say which
+        // NotSupportedException means that the JSON has no type discriminator.
+        catch (Exception failure) when (failure is JsonException or NotSupportedException)
         {
             return null;
         }

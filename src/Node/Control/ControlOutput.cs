@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Hhs.Node.Control;
 
-/// <summary>Output of a command on its way to the caller: whole messages, from whatever thread.</summary>
+/// <summary>Writes messages to the control socket. It is thread-safe, so concurrent messages are never interleaved.</summary>
 internal sealed class ControlOutput(Stream stream)
 {
     private readonly Lock _lock = new();
@@ -13,7 +13,7 @@ internal sealed class ControlOutput(Stream stream)
         lock (_lock) stream.Write(line);
     }
 
-    /// <summary>A writer whose text becomes messages.</summary>
+    /// <summary>Returns a writer that sends each written text as a message.</summary>
     public TextWriter Of(Func<string, ControlMessage> message) => new Writer(this, message);
 
     private sealed class Writer(ControlOutput output, Func<string, ControlMessage> message) : TextWriter

@@ -5,15 +5,17 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Node.Control;
 
-/// <summary>Commands that a running node carries out on its store for other processes.</summary>
-/// <param name="arguments">A command line.</param>
-/// <returns>A function that runs the command and answers its exit code; null if it is no such command.</returns>
+/// <summary>Resolves a command line that another process has sent to a running node.</summary>
+/// <param name="arguments">The command line.</param>
+/// <returns>A function that runs the command and returns its exit code, or null if a running node cannot execute this command.</returns>
 internal delegate Func<CancellationToken, Task<int>>? StoreCommands(string[] arguments);
 
-/// <summary>Control socket of a running node: other commands of this machine's user work on its store by it.</summary>
+/// <summary>
+/// The control socket of a running node. Other <c>hhs</c> processes of the same user send their commands to it, because the node has locked the store.
+/// </summary>
 /// <remarks>
-/// A Unix socket in the data folder, which only its owner may use. Whoever has the store's lock may replace a socket that an
-/// earlier process left behind.
+/// It is a Unix socket in the data folder, and only its owner may use it.
+/// The process that holds the store's lock may replace a socket file that an earlier process left behind.
 /// </remarks>
 internal sealed class ControlServer : IAsyncDisposable
 {
@@ -33,13 +35,16 @@ internal sealed class ControlServer : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>The socket of a data folder.</summary>
+    /// <summary>Returns the path of the control socket in a data folder.</summary>
     public static string PathIn(string dataDirectory) => Path.Combine(dataDirectory, "control.sock");
 
-    /// <summary>Whether a socket can be there: the system bounds the length of its path.</summary>
+    /// <summary>Returns whether the socket's path in a data folder is within the operating system's length limit.</summary>
     public static bool CanBeIn(string dataDirectory) => System.Text.Encoding.UTF8.GetByteCount(PathIn(dataDirectory)) <= PathBytesMax;
 
-    /// <summary>Listens; null where no socket can be. The node then works without it, and <c>warn</c> is told why.</summary>
+    /// <summary>
+    /// Starts listening. Returns null if the node has no data folder, or if the socket cannot be created.
+    /// In the second case <c>warn</c> gets the reason, and the node runs without the socket.
+    /// </summary>
     public static ControlServer? Start(HhsNode node, HhsSettings settings, StoreCommands commands, Action<string>? warn = null)
     {
         if (settings.DataDirectory is not { } folder) return null;
@@ -56,7 +61,7 @@ internal sealed class ControlServer : IAsyncDisposable
         }
         catch (Exception failure) when (failure is SocketException or IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
         {
-            listener?.Dispose();   // some file systems have no sockets, such as Windows' drives under WSL
+            listener?.Dispose();   // Some file systems do not support sockets, such as Windows drives under WSL.
             warn?.Invoke($"other commands cannot reach this node, since {path} cannot be a socket: {failure.Message.TrimEnd('.')}. "
                 + "Stop the node before you write or ask for its peers, or move the data folder to a short path on a local disk");
             return null;
@@ -80,7 +85,7 @@ internal sealed class ControlServer : IAsyncDisposable
             }
             catch (SocketException)
             {
-                await Task.Delay(AcceptAgain);   // too many files are open, say
+                await Task.Delay(AcceptAgain);   // The error may be temporary, for example if too many files are open.
                 continue;
             }
             var serving = ServeAsync(caller);
@@ -117,7 +122,7 @@ internal sealed class ControlServer : IAsyncDisposable
         }
         catch (Exception end) when (end is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // The caller has gone; what it had acknowledged is stored.
+            // The caller has disconnected, or the node is stopping. All acknowledged writes are stored.
         }
     }
 
@@ -134,7 +139,7 @@ internal sealed class ControlServer : IAsyncDisposable
                     default: input.End(); break;
                 }
             }
-            cancel.Cancel();   // the caller hung up: Ctrl-C there
+            cancel.Cancel();   // The caller closed its side of the connection, which signals Ctrl-C.
         }
         catch (Exception end) when (end is IOException or OperationCanceledException or ObjectDisposedException)
         {
@@ -151,10 +156,11 @@ internal sealed class ControlServer : IAsyncDisposable
         _closed = true;
         _listener.Dispose();
         await _accepting;
-        // Most are done in a moment. One can go on until it is told to stop, or wait a minute for an object of another node, and has acknowledged nothing.
+        // Most commands finish at once, so wait briefly before cancelling. Others run until they are cancelled,
+        // or wait up to a minute for an object on another cluster node without having acknowledged anything.
         await Task.WhenAll(_running.Keys).WaitAsync(CommandsEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ending.Cancel();
-        // A command that still runs is writing, on a busy machine. Without an answer its caller does not know whether the write is stored.
+        // A command that still runs is writing on a busy machine. Wait for it, because its caller cannot know otherwise whether the write is stored.
         await Task.WhenAll(_running.Keys).WaitAsync(WritesEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
@@ -162,14 +168,15 @@ internal sealed class ControlServer : IAsyncDisposable
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The folder has gone, or its disk, and the socket with it.
+            // The folder or its disk no longer exists, so the socket file is gone too.
         }
         _ending.Dispose();
     }
 
     private static readonly TimeSpan AcceptAgain = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CommandsEnd = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan WritesEnd = TimeSpan.FromSeconds(6);   // with the other, less than the ten after which Docker kills
-    private const int WaitingMax = 256;   // one more would be told that no node is here
-    private const int PathBytesMax = 104;   // the least of the common systems
+    // Both timeouts together stay below the 10 seconds after which Docker kills a container.
+    private static readonly TimeSpan WritesEnd = TimeSpan.FromSeconds(6);
+    private const int WaitingMax = 256;   // If this backlog is full, a further caller concludes that no node is running.
+    private const int PathBytesMax = 104;   // This is the lowest limit among the common operating systems.
 }

@@ -2,19 +2,21 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Node.Control;
 
-/// <summary>A copy of a store that another process holds, for commands that only read.</summary>
-/// <remarks>An app with a node of its own takes no commands: those are this program's, and not the library's.</remarks>
+/// <summary>Runs a read-only command on a temporary copy of a store that another process has locked.</summary>
+/// <remarks>
+/// This is needed for an app that hosts its own node. Such a node accepts no commands, because the commands are part of this tool and not of the library.
+/// </remarks>
 internal static class StoreCopy
 {
     private static readonly AsyncLocal<(string Folder, string Of)?> Ambient = new();
 
-    /// <summary>The folder that takes the place of the data folder in the command that runs; null for none.</summary>
+    /// <summary>The folder of the copy that the current command uses instead of the data folder, or null if the command uses no copy.</summary>
     public static string? Folder => Ambient.Value?.Folder;
 
-    /// <summary>The data folder that the copy was taken from, which has the identity; null where there is no copy.</summary>
+    /// <summary>The original data folder, which still holds the identity, or null if the current command uses no copy.</summary>
     public static string? Original => Ambient.Value?.Of;
 
-    /// <summary>Runs a command on a copy of the store as it is now.</summary>
+    /// <summary>Copies the store, runs the command on the copy, and deletes the copy. Returns the exit code.</summary>
     public static async Task<int> ReadAsync(string dataDirectory, bool json, Func<Task<int>> command, CancellationToken cancel)
     {
         string folder = Directory.CreateTempSubdirectory("hhs-copy-").FullName;
@@ -32,6 +34,6 @@ internal static class StoreCopy
         }
     }
 
-    /// <summary>How long such a command waits for the store itself.</summary>
+    /// <summary>How long a read-only command waits for the store's lock before it reads a copy.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 }

@@ -3,32 +3,36 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Node.Control;
 
-/// <summary>A command's turn at a store, which one process at a time can have: it waits for the others.</summary>
-/// <param name="nodesCanDoIt">Whether a running node can carry the command out.</param>
-/// <param name="patience">How long one other process may have the store.</param>
-/// <param name="cancel">Ends the wait.</param>
+/// <summary>Acquires the store's lock for a command, and waits while another process holds it.</summary>
+/// <param name="nodesCanDoIt">Whether a running node can execute the command.</param>
+/// <param name="patience">How long to wait for each process that holds the lock.</param>
+/// <param name="cancel">Cancels the wait.</param>
 internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, CancellationToken cancel)
 {
     private static readonly AsyncLocal<StoreTurn?> Ambient = new();
     private readonly Stopwatch _waited = new();
     private string? _waitedFor;
 
-    /// <summary>Whether the command waits for an app to end. A command that reads a copy, or that needs a running node, gains nothing by it.</summary>
+    /// <summary>Whether to wait while an app holds the lock. Waiting is pointless for a command that can read a copy, or that needs a running node.</summary>
     public bool WaitsForApp { get; set; } = true;
 
-    /// <summary>Runs a command that takes its turn by <see cref="TakeAsync"/> when it opens the store.</summary>
+    /// <summary>Runs a command with this instance as the ambient context, which <see cref="TakeAsync"/> uses when the command opens the store.</summary>
     public async Task<int> RunAsync(Func<Task<int>> command)
     {
         Ambient.Value = this;
         return await command();
     }
 
-    /// <summary>Takes the store for what the running command opens next; disposing of the answer lets go, if nothing was opened.</summary>
-    /// <exception cref="JournalException">Somebody has had it for too long, or a node that serves has it and cannot help.</exception>
-    /// <exception cref="ServedException">A node that was starting is there now.</exception>
+    /// <summary>
+    /// Reserves the store's lock for the journal that the current command opens next. Disposing of the result releases an unused reservation.
+    /// </summary>
+    /// <exception cref="JournalException">
+    /// Another process has held the lock for too long, or a serving node holds it and cannot execute the command.
+    /// </exception>
+    /// <exception cref="ServedException">A node has finished starting, and can execute the command.</exception>
     public static Task<IDisposable> TakeAsync(string dataDirectory) => Current.TakeStoreAsync(dataDirectory, JournalStore.FileName);
 
-    /// <summary>The same for a command that needs a running node. It fails at once if an app has the store.</summary>
+    /// <summary>Reserves the store's lock for a command that needs a running node. Fails at once if an app holds the lock.</summary>
     public static Task<IDisposable> TakeWithoutAppAsync(string dataDirectory)
     {
         var turn = Current;
@@ -36,14 +40,15 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
         return turn.TakeStoreAsync(dataDirectory, JournalStore.FileName);
     }
 
-    /// <summary>The same for a command on a shared store. It takes its turn among commands, and a node can start while it runs.</summary>
+    /// <summary>Reserves a shared store for a command. The reservation excludes only other commands, so a node can start while the command runs.</summary>
     public static async Task<IDisposable> TakeSharedAsync(string dataDirectory)
     {
         var turn = Current;
         var amongCommands = await turn.TakeStoreAsync(dataDirectory, JournalStore.CommandsName);
         try
         {
-            (await turn.TakeStoreAsync(dataDirectory, JournalStore.FileName)).Dispose();   // a node that is starting carries the command out
+            // If a node is starting, this waits until that node can execute the command.
+            (await turn.TakeStoreAsync(dataDirectory, JournalStore.FileName)).Dispose();
             return amongCommands;
         }
         catch
@@ -69,7 +74,7 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
                 bool isPatient = HasPatienceWith(held.Message);
                 if (!(isPatient && WaitsForApp) && StoreLock.IsHeldByApp(path)) throw HeldByApp(path, held);
                 if (!isPatient) throw;
-                // A node serves until it is told to stop: whoever needs the store for itself would wait in vain.
+                // A serving node holds the lock until it is stopped, so a command that needs the store for itself would wait in vain.
                 bool served = ControlClient.IsServed(dataDirectory);
                 if (served && !nodesCanDoIt) throw;
                 await Task.Delay(Often, cancel);
@@ -85,7 +90,8 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
             + "For its peers, call Peers.ListAsync of its HhsNode. For its actors, call Actors.",
         held);
 
-    // The message names the process. Where many wait, each has its turn, and the patience is for one.
+    // The holder is the lock's error message, which names the process. The timeout restarts for each new holder,
+    // because many commands may be waiting and get the lock one after another.
     private bool HasPatienceWith(string holder)
     {
         if (holder != _waitedFor) _waited.Restart();
@@ -93,11 +99,11 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
         return _waited.Elapsed < patience;
     }
 
-    /// <summary>What a command has, if nothing else is said: many times what another takes.</summary>
+    /// <summary>The default time to wait for one holder of the lock. It is many times the duration of a typical command.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(50);
 }
 
-/// <summary>A node has the store now, and can carry the command out.</summary>
+/// <summary>Signals that a running node now has the store open, so the command must be forwarded to that node.</summary>
 internal sealed class ServedException() : Exception("a node has the store now");

@@ -5,7 +5,7 @@ using static Hhs.Node.Demo.Nodes.DemoScreen;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario archive</c>: a phone syncs a part of a large archive and edits it offline. Another node takes a full copy.</summary>
+/// <c>hhs demo --scenario archive</c>: a phone syncs a partial copy of a large archive and edits it offline. Another node takes a full copy.
 internal sealed class ArchiveDemo(DemoStage stage, int count)
 {
     private readonly DemoNode _archive = stage.Add("archive"), _phone = stage.Add("phone"), _copy = stage.Add("copy");
@@ -13,7 +13,10 @@ internal sealed class ArchiveDemo(DemoStage stage, int count)
     private readonly List<Taken> _taken = [];
     private string _invitation = "";
 
-    /// <summary>One join. A partial copy holds cards, and relies on a snapshot that <paramref name="SignedBy"/> signed. A full copy holds entries.</summary>
+    /// <summary>
+    /// The measurements of one join. <paramref name="Held"/> counts the cards of a partial copy, or the entries of a full copy.
+    /// <paramref name="SignedBy"/> is the signer of a partial copy's snapshot, and null for a full copy.
+    /// </summary>
     private sealed record Taken(string What, DemoNode By, int Held, TimeSpan Took, long Bytes, string? SignedBy);
 
     private DemoNode[] All => [_archive, _phone, _copy];
@@ -26,7 +29,7 @@ internal sealed class ArchiveDemo(DemoStage stage, int count)
         }
         catch when (_taken.Count > 0)
         {
-            ShowTaken();   // these figures took minutes, so Ctrl-C does not lose them
+            ShowTaken();   // The measurements took minutes, so they are printed even after Ctrl-C or an error.
             throw;
         }
     }
@@ -77,7 +80,7 @@ internal sealed class ArchiveDemo(DemoStage stage, int count)
         var opened = TimeSpan.Zero;
         CommandReply joined;
         int attempts = 0;
-        do   // on a busy machine, the first snapshot of a large archive takes longer than a running node waits
+        do   // Retry, because on a busy machine the first snapshot of a large archive takes longer than the node's timeout.
         {
             joined = await ShowUntilAsync(node.TryAsync($"join {_invitation} --name archive{options} --until-synced --timeout 3600", heard: Hear));
         }
@@ -86,7 +89,7 @@ internal sealed class ArchiveDemo(DemoStage stage, int count)
         var synced = clock.Elapsed;
         long bytes = await _archive.BytesSentAsync() + await node.BytesSentAsync() - before;
 
-        // A part can be used as soon as it is opened. Only a part is small enough to be shown.
+        // A partial copy is usable as soon as it is opened, so that time counts. Its cards are counted with 'hhs show', for which a full copy is too large.
         var taken = new Taken(what, node, entries, synced, bytes, SignedBy: null);
         if (part is not null)
         {

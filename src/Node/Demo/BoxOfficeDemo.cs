@@ -4,10 +4,13 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario box-office</c>: offices sell the same seats offline. A space decides, and names the winner of each lost sale.</summary>
-/// <param name="stage">The stage.</param>
-/// <param name="seats">The number of seats, beside one that the theatre keeps.</param>
-/// <param name="seed">Decides which office sells which seats, and where the kill falls.</param>
+/// <summary>
+/// <c>hhs demo --scenario box-office</c>: offices sell the same seats offline, as transactions in a space.
+/// The space rolls back the conflicting sales, and names the winner for each.
+/// </summary>
+/// <param name="stage">Provides the nodes and the output.</param>
+/// <param name="seats">The number of seats, not counting one seat that the theatre reserves.</param>
+/// <param name="seed">The random seed that decides which office sells which seats, and when an office is killed.</param>
 internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
 {
     private readonly DemoNode _theatre = stage.Add("theatre");
@@ -44,7 +47,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         return End();
     }
 
-    // The first precondition asks for the seat, the second for a programme.
+    // Returns the command line of a sale. The first precondition requires a free seat, and the second a programme in stock.
     private static string Sale(string seat, string owner, bool withProgramme = false)
     {
         string sale = $"tx house --on-conflict review --require 'seats absent {seat}' --do 'seats set {seat}={owner}'";
@@ -57,7 +60,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var created = await _theatre.DoAsync("create space house --cap sell --cap manage --require transact=sell --require member=manage --require op=manage");
         await _theatre.WriteAsync("member house seats record");
         await _theatre.WriteAsync($"member house stock counter --initial {Programmes}");
-        // The first office gets its permission first, so its sales go before those of the others.
+        // The first office gets its permission first, so its sales are ordered before the sales of the other offices.
         foreach (var office in _offices)
         {
             await _theatre.WriteAsync($"enroll house {office.PublicKey}");
@@ -69,7 +72,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         await All.CutOffAsync(All);
     }
 
-    // A process that is gone has its whole store on disk, so this copy is as good as a stolen one.
+    // Copies the first office's store for the back-dating phase. The process is killed first, so the files are complete, as in a stolen copy.
     private async Task CopyStoreAsync()
     {
         var office = _offices[0];
@@ -96,7 +99,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         });
     }
 
-    // Answers how many sales were committed. MeetAsync finds those that should have been.
+    // Returns the number of committed sales. MeetAsync checks later that no sale is missing.
     private static async Task<int> SellAsync(DemoNode office, string[] sales)
     {
         int sold = 0;
@@ -116,7 +119,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         int acknowledged = office.AcknowledgedCount;
         await office.StartAsync();
 
-        // It does not know how far it came. The sales that it has made are refused, since their seats are taken.
+        // The office does not know which sales are stored, so it repeats all of them. The stored sales are refused, because their seats are taken.
         int again = await SellAsync(office, sales);
         stage.Say($"{office.Name} was killed after {acknowledged} acknowledged sales, and made the missing {again} after its restart.");
         Must(again <= sales.Length - acknowledged, $"{office.Name} lost sales that were acknowledged");
@@ -159,7 +162,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
             stage.Say($"{first.Sale.Owner} tries again for seat {first.Sale.Seat}, and is refused: {why}.");
         }
 
-        // A seat that was lost for want of a programme may have been sold without one since, or be wanted twice.
+        // A sale that only lacked a programme is retried if its seat is still free. The seat may have been sold without a programme since,
+        // or another lost sale may want the same seat.
         var taken = _ledger.Owners.Keys.ToHashSet();
         foreach (var loss in _losses) loss.IsRetried = loss.To is null && taken.Add(loss.Sale.Seat);
         foreach (var (loss, seat) in _losses.Where(loss => !loss.IsRetried).Zip(Seats.Except(taken))) loss.NewSeat = seat;
@@ -181,7 +185,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         Must(_account.Entries.All(entry => entry.Final), "something is not final after the seal");
     }
 
-    // The first way to cheat: sales that claim to be older than the final ones.
+    // Tries to cheat with back-dated sales, which would be ordered before sales that are already final.
     private async Task BackdateAsync()
     {
         var wereFinal = _account.Entries.Select(entry => entry.ToJson()).ToList();
@@ -189,7 +193,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var plain = ofOthers.FindAll(sale => !sale.TakesProgramme);
         TicketSale[] victims = [.. (plain.Count > 0 ? plain : ofOthers).Take(BackdatedMax)];
 
-        // The copy has the first office's key, and its sales are the oldest. One key cannot be in two places.
+        // The copy has the first office's key, and its sales are the oldest. The office is stopped, because two nodes cannot use one key at once.
         await _offices[0].KillAsync();
         await _oldStore.StartAsync();
         var late = new List<string>();
@@ -215,7 +219,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         await AgreeAsync(All);
     }
 
-    // The second way to cheat: a sale that is concurrent with the revocation of its permission.
+    // Tries to cheat with a sale that is concurrent with the revocation of the seller's permission.
     private async Task RevokeAsync()
     {
         var office = _offices[^1];
@@ -308,12 +312,14 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         $"{office.WithoutProgramme}", $"{office.Retried}", $"{office.Moved}", $"{office.GivenUp}", $"{office.AtLast}",
     ];
 
-    /// <summary>A sale that was rolled back when the offices met. <paramref name="To"/> got the seat; it is null if the programmes had run out.</summary>
+    /// <summary>
+    /// A sale that was rolled back when the offices synced. <paramref name="To"/> is the sale that won the seat, or null if the programmes had run out.
+    /// </summary>
     private sealed record Loss(DemoNode Office, TicketSale Sale, TicketSale? To)
     {
         public bool IsRetried { get; set; }
 
-        /// <summary>The seat that is sold instead.</summary>
+        /// <summary>The seat that the buyer gets instead, or null if the sale is retried or given up.</summary>
         public string? NewSeat { get; set; }
 
         public string Then => (IsRetried, NewSeat) switch
@@ -324,7 +330,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         };
     }
 
-    /// <summary>Totals of an office. <paramref name="AtLast"/> counts its sales that are committed in the end.</summary>
+    /// <summary>The totals of one office. <paramref name="AtLast"/> counts the office's sales that are committed at the end of the demo.</summary>
     private sealed record Tally(string Name, int Sold, Dictionary<string, int> LostTo, int WithoutProgramme, int Retried, int Moved, int GivenUp, int AtLast);
 
     private const int BackdatedMax = 3;

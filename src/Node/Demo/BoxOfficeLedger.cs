@@ -2,7 +2,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary>Sales, seats and programmes, worked out again from the entries alone and compared with what the space shows.</summary>
+/// <summary>Recomputes the sales, seats and programme stock from the entries alone, and compares them with the values that the space reports.</summary>
 internal sealed class BoxOfficeLedger
 {
     public BoxOfficeLedger(SpaceAccount account, int programmes)
@@ -23,13 +23,13 @@ internal sealed class BoxOfficeLedger
         Compare(account, stock);
     }
 
-    /// <summary>Every sale in the total order, committed or not.</summary>
+    /// <summary>All sales in the space's total order, including the rolled-back sales.</summary>
     public List<TicketSale> Sales { get; } = [];
 
     /// <summary>The owner of each seat.</summary>
     public Dictionary<string, string> Owners { get; } = [];
 
-    /// <summary>Empty where all is well.</summary>
+    /// <summary>The inconsistencies that were found. The list is empty if all checks pass.</summary>
     public List<string> Problems { get; } = [];
 
     private void Compare(SpaceAccount account, long stock)
@@ -47,9 +47,9 @@ internal sealed class BoxOfficeLedger
     }
 }
 
-/// <summary>The sale of a seat. No two sales have the same owner. <paramref name="IsRetried"/> says that a retry of it is committed.</summary>
+/// <summary>The sale of a seat. Each sale has a unique owner. <paramref name="IsRetried"/> is true if a retry of the sale is committed.</summary>
 internal sealed record TicketSale(SpaceEntry Entry, string Seat, string Owner, bool TakesProgramme, bool IsRetried)
 {
-    /// <summary>Whether it is rolled back, and no retry has made up for that.</summary>
+    /// <summary>Whether the sale is rolled back and has no committed retry.</summary>
     public bool IsLost => !Entry.IsLive && !IsRetried;
 }

@@ -2,8 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Node.Demo;
 
-/// <summary>Search for any 16 bytes in a row of some files of random bytes.</summary>
-/// <remarks>Any 16 hold a block of 8 that begins at a multiple of 8. Those blocks are looked up, and then what stands around them is compared.</remarks>
+/// <summary>Searches data for any 16 consecutive bytes of the given files, which must contain random bytes.</summary>
+/// <remarks>
+/// Any 16 consecutive bytes contain an aligned 8-byte block. The search looks up these blocks in an index, and then compares the surrounding bytes.
+/// </remarks>
 internal sealed class ByteSearch
 {
     private readonly Dictionary<ulong, (byte[] File, int At)> _blocks = [];

@@ -5,7 +5,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo</c>: scenarios of real processes on this machine, played by the commands that people type.</summary>
+/// <c>hhs demo</c>: runs a scenario with real node processes on this machine, using the same commands that users type.
 internal static class DemoCommand
 {
     public static Command Make()
@@ -49,7 +49,8 @@ internal static class DemoCommand
             }
             catch (CommandException) when (cancel.IsCancellationRequested)
             {
-                throw new OperationCanceledException(cancel);   // a terminal interrupts the nodes, too, and one can be the first to end
+                // Ctrl-C in a terminal also reaches the nodes, and a node may exit before the demo notices the cancellation.
+                throw new OperationCanceledException(cancel);
             }
         });
         return command;

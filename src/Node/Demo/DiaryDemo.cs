@@ -3,7 +3,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario diary</c>: Ann and Bob share an end-to-end encrypted diary on four devices, and one is lost.</summary>
+/// <c>hhs demo --scenario diary</c>: Ann and Bob share an end-to-end encrypted diary on four devices, and one device is lost.
 internal sealed class DiaryDemo(DemoStage stage)
 {
     private readonly DemoNode _laptop = stage.Add("Ann's laptop"), _phone = stage.Add("Ann's phone");
@@ -56,7 +56,7 @@ internal sealed class DiaryDemo(DemoStage stage)
 
     private Task<CommandReply> JoinAsync(DemoNode node, string target) => node.DoAsync($"join {target} --peer {_relay.Address} --until-synced");
 
-    // The list of a user's private objects reaches the relay a moment after the objects.
+    // Retries until the device has the diary, because the list of a user's private objects reaches the relay shortly after the objects.
     private Task AddDeviceAsync(DemoNode node, string phrase)
     {
         return DemoTeam.UntilAsync(HasDiaryAsync, () => $"{node.Name} did not get the diary", stage.Cancel, pauseMs: 100);
@@ -75,12 +75,14 @@ internal sealed class DiaryDemo(DemoStage stage)
         _written.Add(new(text, IsOpen: id == _list, isAfterLoss, []));
     }
 
-    // Each node is asked, and the relay's store is searched. The open list shows that the search finds what is there.
+    // Returns the readers of each sentence, by querying each node and searching the relay's store files.
+    // The unencrypted shopping list proves that the search finds plain text.
     private async Task<IReadOnlyList<DiaryPage>> ReadAsync()
     {
         var texts = new Dictionary<DemoNode, string>();
         foreach (var node in All) texts[node] = await PrintedAsync(node, $"show {_diary}") + await PrintedAsync(node, $"show {_list}");
-        // A revoked device shows the last version that it could write. Its log has all that its keys open, as a thief would see it.
+        // On a revoked device, 'hhs show' prints only the last version that the device could write.
+        // Its log has every entry that its keys can decrypt, as a thief would see them.
         texts[_phone] += await PrintedAsync(_phone, $"log {_diary}");
         foreach (string file in Directory.GetFiles(_relay.Folder, "store.db*").Where(file => !file.EndsWith(".lock", StringComparison.Ordinal)))
         {
@@ -116,21 +118,23 @@ internal sealed class DiaryDemo(DemoStage stage)
         """;
 }
 
-/// <summary>A sentence that was written, and its readers.</summary>
+/// <summary>A sentence that was written in the diary demo, and the nodes that can read it.</summary>
 /// <param name="Text">The sentence.</param>
-/// <param name="IsOpen">Whether it is in the open list, and not in the diary.</param>
-/// <param name="IsAfterLoss">Whether its author had received the revocation.</param>
-/// <param name="Readers">Names of the nodes that show it, or store it unencrypted.</param>
+/// <param name="IsOpen">True if the sentence is in the unencrypted shopping list, and false if it is in the diary.</param>
+/// <param name="IsAfterLoss">Whether the author had received the revocation before writing the sentence.</param>
+/// <param name="Readers">The names of the nodes that show the sentence, or store it unencrypted.</param>
 internal sealed record DiaryPage(string Text, bool IsOpen, bool IsAfterLoss, IReadOnlyList<string> Readers)
 {
-    /// <summary>Whether a text has any of its words; short ones can be anywhere by chance.</summary>
+    /// <summary>Returns whether a text contains any long word of the sentence. Short words are ignored, because they can occur by chance.</summary>
     public bool IsIn(string text) => Text.Split(' ').Any(word => word.Length > 5 && text.Contains(word, StringComparison.Ordinal));
 }
 
-/// <summary>Outcome of the diary demo. <paramref name="Refusal"/> says why the lost device cannot write, and is null if it can.</summary>
+/// <summary>
+/// The outcome of the diary demo. <paramref name="Refusal"/> is the reason why the lost device's write was refused, or null if it was not refused.
+/// </summary>
 internal sealed record DiaryVerdict(IReadOnlyList<string> Names, IReadOnlyList<DiaryPage> Pages, string Lost, string Relay, string? Refusal)
 {
-    /// <summary>Whether it is as docs/encryption.md promises.</summary>
+    /// <summary>Whether each node has exactly the access that docs/encryption.md promises.</summary>
     public bool Good => Refusal is not null && Pages.All(page => page.Readers.SequenceEqual(Names.Where(name => MayRead(name, page))));
 
     public string Text => (Good, Refusal) switch

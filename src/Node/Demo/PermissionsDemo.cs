@@ -3,12 +3,12 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario permissions</c>: an editor writes offline while the permission is being revoked. Shows which writes count.</summary>
+/// <c>hhs demo --scenario permissions</c>: an editor writes offline while the owner revokes the permission. The result shows which writes are ignored.
 internal sealed class PermissionsDemo(DemoStage stage)
 {
     private readonly DemoNode _owner = stage.Add("owner"), _editor = stage.Add("editor"), _reader = stage.Add("reader");
 
-    /// <summary>The log as one node has it.</summary>
+    /// <summary>The log as read from one node.</summary>
     private sealed record NodeLog(string Name, string FrontierHash, Appended[] Records);
 
     private sealed record Appended(string Text, string Author, bool Counts);
@@ -52,7 +52,7 @@ internal sealed class PermissionsDemo(DemoStage stage)
         return End(await Task.WhenAll(all.Zip(shown, ReadAsync)), refused);
     }
 
-    // The order of arrival differs from node to node, so the records are sorted.
+    // The records are sorted, because each node receives them in a different order.
     private static async Task<NodeLog> ReadAsync(DemoNode node, JsonElement shown)
     {
         var records = (await node.DoAsync("log diary")).Lines

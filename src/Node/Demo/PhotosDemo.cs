@@ -5,7 +5,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario photos</c>: files in a private map go from a phone to a laptop, by a relay that cannot read them.</summary>
+/// <c>hhs demo --scenario photos</c>: a phone sends attachments of a private map to a laptop, through a relay that cannot read them.
 internal sealed class PhotosDemo(DemoStage stage)
 {
     private readonly DemoNode _phone = stage.Add("phone"), _laptop = stage.Add("laptop"), _relay = stage.Add("relay", "relay --listen ws://127.0.0.1:0");
@@ -50,7 +50,8 @@ internal sealed class PhotosDemo(DemoStage stage)
 
     private static bool Has(string path, byte[] bytes) => File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(bytes);
 
-    // The files as they lie on the disk, and each piece as the store reads it: it could be packed, or in Base64. Answers the bytes of those.
+    // Searches the raw store files, and also each attachment piece as the journal decodes it, because a piece could be compressed or in Base64.
+    // Returns the total size of the pieces in bytes.
     private long SearchRelay(ByteSearch search)
     {
         foreach (string file in Directory.GetFiles(_relay.Folder, $"{JournalStore.FileName}*")) search.LookThrough(File.ReadAllBytes(file));

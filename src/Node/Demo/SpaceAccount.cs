@@ -4,15 +4,15 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary>A space as one node sees it. Nodes with the same entries must give the same account.</summary>
+/// <summary>The entries, verdicts and values of a space as one node reports them. Nodes with the same entries must report the same.</summary>
 /// <param name="Entries">All entries in their total order.</param>
-/// <param name="Shown">The line of <c>hhs show</c>.</param>
+/// <param name="Shown">The JSON output of <c>hhs show</c>.</param>
 internal sealed record SpaceAccount(IReadOnlyList<SpaceEntry> Entries, JsonElement Shown)
 {
-    /// <summary>Order, verdicts, reasons, winners and values as one text.</summary>
+    /// <summary>The order, verdicts, reasons, winners and values as one text, for comparing nodes.</summary>
     public string Text => string.Join('\n', [.. Entries.Select(entry => entry.ToJson()), Shown.GetProperty("members").GetRawText()]);
 
-    /// <summary>Waits until all have the same entries, and requires the same account from each.</summary>
+    /// <summary>Waits until all nodes have the same entries, and returns their common report. Fails the demo if their reports differ.</summary>
     public static async Task<SpaceAccount> AgreeAsync(IReadOnlyList<DemoNode> nodes, string space)
     {
         var accounts = await Task.WhenAll(nodes.Zip(await nodes.AgreeAsync(space), ReadAsync));
@@ -30,15 +30,15 @@ internal sealed record SpaceAccount(IReadOnlyList<SpaceEntry> Entries, JsonEleme
         }
     }
 
-    /// <summary>The value of an object in a line of <c>hhs show</c>; null if the space has none of that name.</summary>
+    /// <summary>Returns the value of a named object from the JSON output of <c>hhs show</c>, or null if the space has no such object.</summary>
     public static JsonElement? ValueOf(JsonElement shown, string name) =>
         shown.Items("members").Where(one => one.Text("name") == name).Select(one => (JsonElement?)one.GetProperty("value")).FirstOrDefault();
 
-    /// <summary>The same for a counter.</summary>
+    /// <summary>Returns the total of a named counter from the JSON output of <c>hhs show</c>, or null if the space has no such object.</summary>
     public static long? TotalOf(JsonElement shown, string name) =>
         ValueOf(shown, name) is { } total ? long.Parse($"{total}", CultureInfo.InvariantCulture) : null;
 
-    /// <summary>A counter's totals in past versions: that of each entry, and as many of two entries together.</summary>
+    /// <summary>Returns a counter's totals in past versions: at each entry, and at each entry merged with a random second entry.</summary>
     public async Task<List<long?>> PastTotalsAsync(DemoNode node, string space, string counter, Random random)
     {
         var totals = new List<long?>();
@@ -52,18 +52,20 @@ internal sealed record SpaceAccount(IReadOnlyList<SpaceEntry> Entries, JsonEleme
     }
 }
 
-/// <summary>An entry of a space, with the fields of <c>hhs explain --json</c>. <paramref name="Failed"/> is the index of a false precondition.</summary>
+/// <summary>
+/// An entry of a space, with the fields of <c>hhs explain --json</c>. <paramref name="Failed"/> is the index of the precondition that failed, if any.
+/// </summary>
 internal sealed record SpaceEntry(
     string Entry, string Action, string Author, string Fate, bool Final, string? Why, int? Failed, string? Transaction,
     IReadOnlyList<string> Operations, IReadOnlyList<string> Winners, int WinnerCount, IReadOnlyList<string> Lost)
 {
     public bool IsLive => Fate == "live";
 
-    /// <summary>The arguments of its operations that begin with some words, such as "stock add".</summary>
+    /// <summary>Returns the arguments of the entry's operations that begin with the given words, such as "stock add".</summary>
     public IEnumerable<string> ArgumentsOf(string words) =>
         Operations.Where(operation => operation.StartsWith($"{words} ", StringComparison.Ordinal)).Select(operation => operation[(words.Length + 1)..]);
 
-    /// <summary>The sum that it adds to a counter if it is live.</summary>
+    /// <summary>Returns the amount that the entry adds to a counter if the entry is committed.</summary>
     public long AddedTo(string counter) => ArgumentsOf($"{counter} add").Sum(amount => long.Parse(amount, CultureInfo.InvariantCulture));
 
     public string ToJson() => JsonSerializer.Serialize(this, JsonLine.Options);

@@ -5,7 +5,7 @@ using static Hhs.Node.Demo.Nodes.DemoScreen;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario swarm</c>: nodes that know only a tracker share objects, while some come late, crash, and are split.</summary>
+/// <c>hhs demo --scenario swarm</c>: nodes find each other through a tracker and share objects, despite late joins, crashes and a network partition.
 internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCount)
 {
     private readonly Random _random = new(1);
@@ -14,10 +14,10 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
     private int _missing;
     private bool _areAlike = true;
 
-    /// <summary>An object, the nodes that have it, and the entries that they have acknowledged.</summary>
+    /// <summary>An object, the nodes that host it, and the entries that those nodes have acknowledged.</summary>
     private sealed record Shared(string Name, string Id, List<DemoNode> Hosts, ConcurrentBag<string> Written);
 
-    /// <summary>The way of one change to one node, from the acknowledgement of the write on.</summary>
+    /// <summary>The arrival of one change at one node: the number of hops, and the time since the write was acknowledged.</summary>
     private sealed record Arrival(bool IsWide, int Hops, TimeSpan Took);
 
     private sealed record Spread(string Of, double HopsMean, int HopsMax, double P50Ms, double P99Ms);
@@ -55,10 +55,10 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
         return End(await nodes.ConnectionsAsync() / 2);
     }
 
-    // More processes at once would only wait for the processors.
+    // Starts only a few processes at a time, because more would only compete for the processors.
     private static Task StartAsync(IEnumerable<DemoNode> some) => some.InTurnsAsync(2 * Environment.ProcessorCount, node => node.StartAsync());
 
-    // All nodes have the first object.
+    // Every node hosts the first object. Each other object has only a few hosts.
     private async Task CreateAsync()
     {
         for (int i = 0; i < objectCount; i++)
@@ -113,7 +113,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
     private async Task ProbeAsync()
     {
         var heard = new ConcurrentDictionary<(string Entry, DemoNode At), (string From, long Time)>();
-        // All listen before the first change: it can be everywhere within milliseconds.
+        // All nodes start tracing before the first change, because a change can reach every node within milliseconds.
         await nodes.EachAsync(async node =>
         {
             var listening = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -174,7 +174,8 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
             pauseMs: 500);
     }
 
-    // The copies that lack entries. Each must have the first entry and all writes, except the last two of each host that is cut off.
+    // Describes each copy that lacks entries. A copy must have the create entry and all writes,
+    // except the last two writes of each host that is cut off.
     private async Task<List<string>> BehindAsync(DemoNode[] among, DemoNode[] cutOff)
     {
         var counts = await Task.WhenAll(among.Select(node => node.EntryCountsAsync()));

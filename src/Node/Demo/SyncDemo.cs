@@ -3,17 +3,17 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo</c>: nodes edit one set offline and meet. One is killed while it syncs. All must end with the same data.</summary>
+/// <c>hhs demo</c>: nodes edit one set offline, and then connect. One node is killed while it syncs. All nodes must end with the same data.
 internal sealed class SyncDemo(DemoStage stage, int count, int entries)
 {
     private readonly DemoNode[] _nodes = [.. Enumerable.Range(1, count).Select(number => stage.Add($"node {number}"))];
     private readonly List<NodeSum> _sums = [];
     private int _entriesAtKill;
 
-    /// <summary>A node at the end. <paramref name="Missing"/> counts the acknowledged writes of all nodes that its log lacks.</summary>
+    /// <summary>The final state of a node. <paramref name="Missing"/> counts the acknowledged writes of all nodes that its log lacks.</summary>
     private sealed record NodeSum(string Name, int Entries, int Elements, string FrontierHash, string ContentsHash, int Missing);
 
-    // It dials the first node, and the later ones dial it.
+    // The second node is the one to kill. It connects to the first node, and later nodes connect to it.
     private DemoNode Victim => _nodes[1];
 
     public async Task<int> RunAsync()
@@ -82,27 +82,27 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
             string verb = random.Next(10) < 6 ? "add" : "remove";
             var reply = await Victim.TryWriteAsync($"{verb} items {Element(random)} {Element(random)}");
             if (Victim.IsRunning) reply.Required();
-            await Task.Delay(20, stage.Cancel);   // leaves the processor to the sync
+            await Task.Delay(20, stage.Cancel);   // The pause leaves processor time for the sync.
         }
     }
 
     private Task AgreeAsync()
     {
-        int known = Acknowledged().Count + 1;   // and the entry that made the set
+        int known = Acknowledged().Count + 1;   // The extra entry is the set's create entry.
         return UntilAsync(() => _nodes.All(node => node.State.Entries >= known && node.State.Frontier == _nodes[0].State.Frontier));
     }
 
     private async Task CheckAsync()
     {
         var shown = await Task.WhenAll(_nodes.Select(async node => (await node.DoAsync("show items")).Last));
-        // Each entry names its predecessors by their hashes, so the same heads mean the same log. The one that was killed is read.
+        // Only the killed node's log is read. Each entry names its predecessors by hash, so nodes with the same heads have the same log.
         var missing = Acknowledged();
         (await Victim.TryAsync("log items", heard: line => missing.Remove(line.Text("entry")))).Required();
         foreach (var (node, one) in _nodes.Zip(shown))
             _sums.Add(new(node.Name, one.Number("entries"), one.Items("elements").Length, one.FrontierHash(), one.Text("contentsHash"), missing.Count));
     }
 
-    // A large sync takes any time, so only a standstill ends the wait.
+    // Waits for a condition. A large sync can take any time, so the wait fails only if no entries arrive for a while.
     private async Task UntilAsync(Func<bool> holds)
     {
         var quiet = Stopwatch.StartNew();
@@ -118,7 +118,7 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
 
     private HashSet<string> Acknowledged() => [.. _nodes.SelectMany(node => node.Acknowledged)];
 
-    // Few enough that several nodes add and remove each element concurrently.
+    // The range of elements is small, so that several nodes add and remove each element concurrently.
     private string Element(Random random) => $"item-{random.Next(entries / 4)}";
 
     private static int Received(DemoNode node) => node.State.Entries - node.AcknowledgedCount;

@@ -6,14 +6,14 @@ using OpenTelemetry.Trace;
 
 namespace Hhs.Node.Health;
 
-/// <summary>OpenTelemetry exporter: sends spans and metrics to the collector that the variables of the environment name, if there is one.</summary>
+/// <summary>The OpenTelemetry exporter. It sends spans and metrics to the collector that the OTEL_EXPORTER_OTLP environment variables name.</summary>
 internal sealed class Exporter : IDisposable
 {
     private readonly IDisposable[] _providers;
 
     private Exporter(params IDisposable[] providers) => _providers = providers;
 
-    /// <summary>Null where no collector is named: none is looked for at OpenTelemetry's default address.</summary>
+    /// <summary>Starts exporting. Returns null if no collector is configured, because OpenTelemetry's default address is deliberately not used.</summary>
     public static Exporter? Start()
     {
         bool all = IsSet("OTEL_EXPORTER_OTLP_ENDPOINT");
@@ -26,13 +26,13 @@ internal sealed class Exporter : IDisposable
         return new([.. providers]);
     }
 
-    // What the environment says stands.
+    // The environment detector is added last, so that environment variables override the other attributes.
     private static void Describe(ResourceBuilder resource) => resource.Clear()
         .AddService("hhs", serviceVersion: BuildVersion.Number)
         .AddAttributes([new("host.name", Environment.MachineName)])
         .AddTelemetrySdk().AddEnvironmentVariableDetector();
 
-    // One that cannot be read would be passed over, and the default address taken.
+    // An invalid address throws, because OpenTelemetry would ignore it and use the default address.
     private static bool IsSet(string variable)
     {
         if (Environment.GetEnvironmentVariable(variable) is not { Length: > 0 } text) return false;

@@ -8,7 +8,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Node.Health;
 
-/// <summary>HTTP for supervisors and Prometheus: /health/live, /health/ready, /metrics, /actors, and in a cluster /cluster/members and /bootstrap.</summary>
+/// <summary>
+/// The HTTP endpoint for supervisors and Prometheus.
+/// It serves /health/live, /health/ready, /metrics and /actors, and in a cluster also /cluster/members and /bootstrap/seed-nodes.
+/// </summary>
 internal sealed class HealthEndpoint : IAsyncDisposable
 {
     private readonly HhsNode? _node;
@@ -18,7 +21,7 @@ internal sealed class HealthEndpoint : IAsyncDisposable
 
     private HealthEndpoint(IPAddress listening, HhsNode? node, MetricsText metrics) => (_listening, _node, _metrics) = (listening, node, metrics);
 
-    /// <summary>Where it answers.</summary>
+    /// <summary>The endpoint's base URL, without a trailing slash.</summary>
     public string Address => $"{_server!.Address}".TrimEnd('/');
 
     public static async Task<HealthEndpoint> StartAsync(IPEndPoint address, HhsNode? node, MetricsText metrics)
@@ -56,23 +59,24 @@ internal sealed class HealthEndpoint : IAsyncDisposable
         await context.Response.WriteAsync(text);
     }
 
-    /// <summary>The reason why a request is not answered; null if it is.</summary>
+    /// <summary>Returns the reason why a request is forbidden, or null if it is allowed.</summary>
     internal static string? WhyForbidden(IPAddress listening, IPAddress? caller, HostString asked, string path)
     {
-        // Probes, Prometheus and new nodes on other machines ask by a name. These paths say nothing of single peers or objects.
+        // Probes, Prometheus and joining nodes call these paths from other machines, by host name. The responses reveal no individual peers or objects.
         if (!IPAddress.IsLoopback(listening) && path is "/health/live" or "/health/ready" or "/metrics" or SeedsPath) return null;
         if (caller is null || !IPAddress.IsLoopback(caller)) return "other machines get /health/live, /health/ready and /metrics";
         return IsForThisMachine(asked) ? null : "ask by an IP address or localhost";
     }
 
-    // A web page can have its own name resolved to 127.0.0.1, and would then read what is answered here. Tools that name no host are no browsers.
+    // Guards against DNS rebinding: a web page could resolve its own name to 127.0.0.1, and then read the responses.
+    // A request without a Host header is allowed, because browsers always send that header.
     private static bool IsForThisMachine(HostString asked) => !asked.HasValue || asked.Host is "localhost" || IPAddress.TryParse(asked.Host, out _);
 
     private async Task<(int Status, string Type, string Text)> AnswerAsync(string path) => path switch
     {
         "/health/live" => (StatusCodes.Status200OK, Plain, "live\n"),
         "/health/ready" when await WhyNotReadyAsync() is { } why => (StatusCodes.Status503ServiceUnavailable, Plain, $"not ready: {why}\n"),
-        // Not 503: a load balancer would then keep away the peers that can supply the missing entries.
+        // The status is not 503, because a load balancer would then turn away the peers that can supply the missing entries.
         "/health/ready" when await WhyDegradedAsync() is { } why => (StatusCodes.Status200OK, Plain, $"degraded: {why}\n"),
         "/health/ready" => (StatusCodes.Status200OK, Plain, "ready\n"),
         "/metrics" => (StatusCodes.Status200OK, "text/plain; version=0.0.4", _metrics.Write()),
@@ -82,7 +86,7 @@ internal sealed class HealthEndpoint : IAsyncDisposable
         _ => (StatusCodes.Status404NotFound, Plain, ""),
     };
 
-    // A tracker has no node.
+    // A tracker has no node, and is always ready.
     private async Task<string?> WhyNotReadyAsync() => _node is null ? null : await _node.WhyNotReadyAsync();
 
     private async Task<string?> WhyDegradedAsync() => _node is null ? null : await QuarantineHealth.DescribeAsync(_node.Journal, CancellationToken.None);

@@ -4,7 +4,7 @@ using System.Net;
 
 namespace Hhs.Node.Health;
 
-/// <summary>Option <c>--health [ADDRESS:]PORT</c>. The address is 127.0.0.1 by default, since the endpoint has no password and no TLS.</summary>
+/// <summary>The option <c>--health [ADDRESS:]PORT</c>. The default address is 127.0.0.1, because the endpoint has no password and no TLS.</summary>
 internal static class HealthOption
 {
     public static Option<IPEndPoint?> Make() => new("--health")
@@ -13,14 +13,14 @@ internal static class HealthOption
         HelpName = "[ADDRESS:]PORT", CustomParser = Parse,
     };
 
-    /// <summary>Reads a port, or an IP address with its port; null for anything else.</summary>
+    /// <summary>Parses a port, or an IP address with a port. Returns null for any other text.</summary>
     public static IPEndPoint? Read(string text)
     {
         int colon = text.LastIndexOf(':');
         if (!ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out ushort port)) return null;
         string host = colon < 0 ? "localhost" : text[..colon];
         if (host == "localhost") return new(IPAddress.Loopback, port);
-        // IPAddress also reads "0" as all addresses, and "::1" would lose its end to the port.
+        // Require a complete address. IPAddress would parse "0" as all interfaces, and the end of "::1" would be mistaken for the port.
         bool isWhole = host is ['[', .., ']'] || host.Count('.') == 3;
         return isWhole && IPAddress.TryParse(host, out var address) ? new(address, port) : null;
     }

@@ -5,7 +5,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Node.Health;
 
-/// <summary>Prometheus text of the runtime's instruments, which are added up here.</summary>
+/// <summary>Aggregates the measurements of the Hhs meter, and formats them as Prometheus text.</summary>
 internal sealed class MetricsText : IDisposable
 {
     private readonly MeterListener _listener = new();
@@ -26,7 +26,7 @@ internal sealed class MetricsText : IDisposable
         _listener.Start();
     }
 
-    /// <summary>The text of this moment, in the exposition format 0.0.4.</summary>
+    /// <summary>Returns the current values in the Prometheus exposition format 0.0.4.</summary>
     public string Write()
     {
         _listener.RecordObservableInstruments();
@@ -55,7 +55,7 @@ internal sealed class MetricsText : IDisposable
         lock (_lock)
         {
             var family = _families[NameOf(instrument)];
-            // Labels are ours, not a peer's; the bound is against a mistake.
+            // Peers cannot choose label values, so this limit only guards against a bug.
             if (!family.Series.TryGetValue(labels, out var series) && family.Series.Count >= SeriesMax) return;
             series ??= family.Series[labels] = new();
             series.Sum = instrument.IsObservable ? value : series.Sum + value;

@@ -5,19 +5,21 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Health;
 
-/// <summary>A tree of actors, for people and for scripts.</summary>
+/// <summary>Formats a tree of actors as table rows or as JSON.</summary>
 internal static class ShownActors
 {
     public static readonly IReadOnlyList<string> Columns = ["actor", "does", "waiting", "restarts", "age", "for"];
 
-    /// <summary>The tree with the names that objects have here.</summary>
+    /// <summary>Returns the tree with each object's actor labelled by the object's local names.</summary>
     public static ActorInfo Named(ActorInfo actor, ILookup<ContentHash, string> names) => actor with
     {
         About = ObjectOf(actor) is { } id && names.Contains(id) ? string.Join(", ", names[id]) : actor.About,
         Children = [.. actor.Children.Select(child => Named(child, names))],
     };
 
-    /// <summary>The tree for whoever reaches the port: without objects' ids, since who knows one can fetch the object.</summary>
+    /// <summary>
+    /// Returns the tree with shortened object ids, for the health port. A full id is hidden, because it allows anybody to fetch the object.
+    /// </summary>
     public static ActorInfo WithoutIds(ActorInfo actor) => actor with
     {
         Name = ObjectOf(actor) is null ? actor.Name : Short(actor),
@@ -46,7 +48,7 @@ internal static class ShownActors
 
     private static string Short(ActorInfo actor) => ObjectOf(actor) is null ? actor.Name : actor.Name[..ShortLength];
 
-    // An object's actor has its id as its name, in the alphabet of paths.
+    // The name of an object's actor is the object's id in URL-safe Base64. Returns null for other actors.
     private static ContentHash? ObjectOf(ActorInfo actor) => ContentHash.TryParse(actor.Name.Replace('_', '/').Replace('-', '+'), out var id) ? id : null;
 
     private static string Text(int count) => count.ToString(CultureInfo.InvariantCulture);

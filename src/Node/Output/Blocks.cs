@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Standard output in large pieces: it can be that of another process, which is told each.</summary>
+/// <summary>Buffers standard output into large blocks, because for a forwarded command each write becomes one message on the control socket.</summary>
 internal sealed class Blocks : TextWriter
 {
     private readonly StringBuilder _text = new();

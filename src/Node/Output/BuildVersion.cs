@@ -3,10 +3,10 @@ using System.Reflection;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Action of <c>--version</c>: the version, and the commit if the build knew it, as in <c>0.1.1364+52a02d3c91e7</c>.</summary>
+/// <summary>The action of <c>--version</c>. It prints the version and, if known, the commit, as in <c>0.1.1364+52a02d3c91e7</c>.</summary>
 internal sealed class BuildVersion : SynchronousCommandLineAction
 {
-    /// <summary>The version of the package. The build puts it into hhs.runtimeconfig.json, with the commit.</summary>
+    /// <summary>The package version. The build writes the version and the commit into hhs.runtimeconfig.json.</summary>
     public static string Number => AppContext.GetData("Hhs.Version") as string
         ?? typeof(BuildVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 

@@ -4,7 +4,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Signal that something has happened in this process's nodes, by what they count anyway: while nothing does, nobody has to look.</summary>
+/// <summary>Signals activity in this process's nodes by listening to their metrics, so that an idle node need not be polled.</summary>
 internal sealed class ChangeSignal : IDisposable
 {
     private readonly MeterListener _listener = new();
@@ -14,7 +14,7 @@ internal sealed class ChangeSignal : IDisposable
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            // Bytes come and go when nothing changes, too: a ping, an answer.
+            // Transport metrics are ignored, because pings transfer bytes even when nothing changes.
             if (instrument.Meter.Name == HhsMeter.Name && !instrument.Name.StartsWith("hhs.transport.", StringComparison.Ordinal))
                 listener.EnableMeasurementEvents(instrument);
         };
@@ -22,7 +22,7 @@ internal sealed class ChangeSignal : IDisposable
         _listener.Start();
     }
 
-    /// <summary>Waits until something has happened since the last wait ended.</summary>
+    /// <summary>Waits until there has been activity since the previous wait ended.</summary>
     public async Task WaitAsync(CancellationToken cancel) => await _changed.Reader.ReadAsync(cancel);
 
     public void Dispose() => _listener.Dispose();

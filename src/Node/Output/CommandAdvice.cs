@@ -2,7 +2,7 @@ using Hhs.Actors;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Adds commands to the messages of the libraries, which name none because apps show them, too.</summary>
+/// <summary>Adds <c>hhs</c> commands to the advice in library messages. The libraries name no commands, because apps show the same messages.</summary>
 internal static class CommandAdvice
 {
     public static string AddTo(string message)
@@ -27,7 +27,7 @@ internal static class CommandAdvice
         (Advice.JoinById, "If it is yours, fetch it with: hhs join"),
         (Advice.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
 
-        // Model and Protocols cannot refer to Advice.
+        // These texts are repeated as literals, because the projects Model and Protocols cannot refer to the Advice class.
         (", so the store is damaged", ": run 'hhs verify'"),
         ("relays no connections, since it is no relay", "relays no connections: only 'hhs relay' and 'hhs relay --blind' do"),
     ];

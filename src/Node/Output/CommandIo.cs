@@ -4,38 +4,42 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Streams of a command that another process asked for, and the running node that it works on.</summary>
+/// <summary>The context of a command that a running node executes for another process: the caller's streams, and the node.</summary>
 /// <remarks>
-/// Commands use the console; <see cref="Install"/> makes the console's streams those of the command that is running, so that
-/// one command serves both ways of calling it.
+/// Commands read and write the console. <see cref="Install"/> redirects the console to the streams of the current command,
+/// so that the same code works for local and forwarded commands.
 /// </remarks>
-/// <param name="In">What the caller's standard input supplies.</param>
+/// <param name="In">The caller's standard input.</param>
 /// <param name="Out">The caller's standard output.</param>
 /// <param name="Error">The caller's standard error.</param>
-/// <param name="Node">The node that is running here.</param>
-/// <param name="Settings">How it runs.</param>
+/// <param name="Node">The node that runs in this process.</param>
+/// <param name="Settings">The node's settings.</param>
 internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error, HhsNode Node, HhsSettings Settings)
 {
     private static readonly AsyncLocal<CommandIo?> Ambient = new();
 
     private readonly ConcurrentQueue<Action> _cleanups = new();
 
-    /// <summary>Cancelled when the node stops.</summary>
+    /// <summary>A token that is cancelled when the node stops.</summary>
     public CancellationToken Ending { get; init; }
 
-    /// <summary>Reads a line that the caller's terminal does not show.</summary>
+    /// <summary>Reads a line that the caller's terminal does not echo.</summary>
     public Func<string?> ReadSecret { get; init; } = In.ReadLine;
 
-    /// <summary>Of the command that is running, if another process asked for it.</summary>
+    /// <summary>The context of the current command, or null if the command was not forwarded by another process.</summary>
     public static CommandIo? Current => Ambient.Value;
 
-    /// <summary>Standard output for long results. All commands share the console's lock, so a caller that stops reading would hold up the others.</summary>
+    /// <summary>
+    /// The standard output for long results. It bypasses the console's shared lock, so that a caller that stops reading cannot block other commands.
+    /// </summary>
     public static TextWriter Output => Current?.Out ?? Console.Out;
 
-    /// <summary>Standard input. All commands share the console's lock, so a caller that types nothing would keep the others from reading.</summary>
+    /// <summary>
+    /// The standard input. It bypasses the console's shared lock, so that a caller that types nothing cannot block the reads of other commands.
+    /// </summary>
     public static TextReader Input => Current?.In ?? Console.In;
 
-    /// <summary>Runs a command for another process.</summary>
+    /// <summary>Runs a forwarded command with this context as <see cref="Current"/>, and then runs the registered cleanups.</summary>
     public Task<int> RunAsync(Func<Task<int>> command) => Task.Run(async () =>
     {
         Ambient.Value = this;
@@ -49,10 +53,12 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
         }
     });
 
-    /// <summary>Undoes something when the command ends, however it ends: the node outlives it.</summary>
+    /// <summary>
+    /// Registers a cleanup that runs when the command ends, even after an error. Cleanups are needed because the node outlives the command.
+    /// </summary>
     public void AtEnd(Action cleanup) => _cleanups.Enqueue(cleanup);
 
-    /// <summary>From now on the console's streams are those of whoever asked.</summary>
+    /// <summary>Redirects the console, so that each forwarded command reads and writes its own caller's streams.</summary>
     public static void Install()
     {
         Console.SetIn(new AmbientReader(Console.In));

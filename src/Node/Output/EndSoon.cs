@@ -1,6 +1,8 @@
 namespace Hhs.Node.Output;
 
-/// <summary>Ends the process soon after Ctrl-C or SIGTERM, if its command still waits or computes then. Acknowledged writes are stored.</summary>
+/// <summary>
+/// A watchdog that ends the process five seconds after Ctrl-C or SIGTERM if the command is still running. Acknowledged writes are already stored.
+/// </summary>
 internal sealed class EndSoon : IDisposable
 {
     private readonly CancellationTokenRegistration _asked;

@@ -13,7 +13,7 @@ internal static class ExitCode
     public const int Bug = 70;
     public const int Interrupted = 130;
 
-    /// <summary>Each code with its name for the first screen of the help, and its meaning for the help of a command.</summary>
+    /// <summary>Each exit code, with its short name for the first help screen and its description for the help of a command.</summary>
     public static readonly IReadOnlyList<(int Code, string Name, string Meaning)> All =
     [
         (Ok, "done", "done"),
@@ -28,7 +28,7 @@ internal static class ExitCode
     ];
 }
 
-/// <summary>Failure that ends a command: the message says what to do, the code is the process's.</summary>
+/// <summary>An error that ends a command. The message tells the user what to do, and <see cref="Code"/> becomes the exit code.</summary>
 internal sealed class CommandException(int code, string message) : Exception(message)
 {
     public int Code { get; } = code;

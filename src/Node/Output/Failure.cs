@@ -10,17 +10,17 @@ using Hhs.Model;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Failures as exit codes and messages that say what to do.</summary>
+/// <summary>Maps exceptions to exit codes and messages, and prints errors and warnings.</summary>
 internal static class Failure
 {
     public static (int Code, string Message) Of(Exception failure) => failure switch
     {
         CommandException known => (known.Code, known.Message),
-        // What another process asked of a node that was ending.
+        // These two cases are forwarded commands that were interrupted because the node is stopping.
         OperationCanceledException when CommandIo.Current is { Ending.IsCancellationRequested: true } => (ExitCode.Store, NodeStopped),
         ObjectDisposedException when CommandIo.Current is not null => (ExitCode.Store, NodeStopped),
         OperationCanceledException => (ExitCode.Interrupted, "interrupted"),
-        // Only an object that has failed for good, or that is on its way to another node, does not answer.
+        // An object times out only if it has failed permanently, or is moving to another cluster node.
         HhsException { Why.Code: RejectCode.TimedOut } late =>
             (ExitCode.Store, $"{late.Message} ('hhs verify' looks for damaged entries, --verbose shows more)"),
         AskTimeoutException => (ExitCode.Store, "an object did not answer: run 'hhs verify' to look for damaged entries, or repeat with --verbose to see why"),
@@ -37,15 +37,15 @@ internal static class Failure
         _ => (ExitCode.Bug, $"this is a bug in hhs, please report it: {failure}"),
     };
 
-    /// <summary>One line for a person, or one JSON object for a script.</summary>
+    /// <summary>Prints an error as one line of text, or as one JSON object.</summary>
     public static void Write(TextWriter error, bool json, int code, string message) =>
         Say(error, json, message, said => new() { ["error"] = said, ["exitCode"] = code });
 
-    /// <summary>Something that does not end the command.</summary>
+    /// <summary>Prints a warning as one line of text, or as one JSON object.</summary>
     public static void Warn(TextWriter error, bool json, string message) =>
         Say(error, json, message, said => new() { ["warning"] = said });
 
-    // A message can repeat any argument, such as the address of a database in the place of an object.
+    // Passwords are masked, because a message can quote any argument, such as a database address that was given instead of an object.
     private static void Say(TextWriter error, bool json, string message, Func<string, JsonObject> forScripts)
     {
         message = CommandAdvice.AddTo(message);
@@ -53,7 +53,7 @@ internal static class Failure
         Report.Try(() => error.WriteLine(json ? JsonLine.Of(forScripts(message)) : $"hhs: {message}"));
     }
 
-    // By itself, so that other messages load no library: one of them says that no more files can be opened.
+    // This is a separate method, so that other messages do not load the SQL assembly. Loading would fail when the error is "too many open files".
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static string WithoutPasswords(string message) => Sql.Postgres.PostgresAddress.ShownIn(message);
 

@@ -2,14 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Files that were open already when this process was started, such as its standard input and output.</summary>
+/// <summary>Detects which file descriptors this process has inherited, such as its standard input and output.</summary>
 /// <remarks>
-/// In the place of those that were closed (<c>&lt;&amp;-</c>, <c>&gt;&amp;-</c>) the runtime has files of its own. Reading one can wait for ever, and what is
-/// written to one it takes for signals.
+/// If the shell closed a standard stream (<c>&lt;&amp;-</c>, <c>&gt;&amp;-</c>), the .NET runtime reuses that descriptor for its own files.
+/// Reading such a descriptor can block forever, and the runtime takes bytes that are written to it for signals.
 /// </remarks>
 internal static partial class HandedFiles
 {
-    /// <summary>From now on the console writes nowhere what is for a standard output or error that was closed.</summary>
+    /// <summary>Discards further console writes to standard output or standard error if that stream was closed at startup.</summary>
     public static void LeaveOutClosed()
     {
         if (!Have(1)) Console.SetOut(TextWriter.Null);
@@ -17,14 +17,16 @@ internal static partial class HandedFiles
     }
 
     /// <summary>Opens standard input.</summary>
-    /// <exception cref="CommandException">It was closed.</exception>
+    /// <exception cref="CommandException">Standard input was closed at startup.</exception>
     public static Stream OpenInput() =>
         Have(0) ? Console.OpenStandardInput() : throw CommandException.BadInput("standard input is closed, and this command reads it");
 
-    /// <summary>Whether one is among them; on Windows nobody can say, and nothing takes its place.</summary>
+    /// <summary>
+    /// Returns whether a descriptor was inherited. It always returns true on Windows, which has no such check and does not reuse closed streams.
+    /// </summary>
     public static bool Have(int descriptor) => OperatingSystem.IsWindows() || Control(descriptor, GetFlags) == 0;
 
-    // Not 0 where there is no such file, or it is closed for programs that this one starts: so is all that the runtime opens.
+    // With F_GETFD, the result is nonzero if the descriptor is closed or has close-on-exec set. The runtime sets that flag on all its own files.
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(int descriptor, int command);
 

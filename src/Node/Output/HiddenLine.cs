@@ -2,16 +2,16 @@ using System.Text;
 
 namespace Hhs.Node.Output;
 
-/// <summary>A line that is typed into this process's terminal without being shown.</summary>
+/// <summary>Reads a line from this process's terminal without echoing it, such as a passphrase.</summary>
 internal static class HiddenLine
 {
-    /// <summary>Reads it; null for Ctrl-D on an empty line.</summary>
-    /// <param name="keepsTabs">Whether a tab counts, as between words. Other control characters never do.</param>
-    /// <exception cref="OperationCanceledException">Ctrl-C was typed.</exception>
+    /// <summary>Reads a line without echo. Returns null if the user presses Ctrl-D on an empty line.</summary>
+    /// <param name="keepsTabs">Whether to keep tabs, which can separate words. Other control characters are always dropped.</param>
+    /// <exception cref="OperationCanceledException">The user pressed Ctrl-C.</exception>
     public static string? Read(bool keepsTabs)
     {
         bool ends = Console.TreatControlCAsInput;
-        Console.TreatControlCAsInput = true;   // as a signal it would end nothing before the next key
+        Console.TreatControlCAsInput = true;   // As a signal, Ctrl-C would not end the read before the next key press.
         try
         {
             return Type(keepsTabs);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Ctrl-C and SIGTERM as a cancellation; a second one ends the process at once, as without this class.</summary>
+/// <summary>Turns Ctrl-C and SIGTERM into a cancellation token. A second signal ends the process at once.</summary>
 internal sealed class Interrupt : IDisposable
 {
     private readonly CancellationTokenSource _source = new();

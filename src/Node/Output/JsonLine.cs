@@ -5,10 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Output;
 
-/// <summary>JSON for scripts: one object a line.</summary>
+/// <summary>Helpers for the <c>--json</c> output, which has one JSON object on each line.</summary>
 internal static class JsonLine
 {
-    // Base64 has '+', which the default encoder would write as an escape. The output is no HTML.
+    // The default encoder would escape the '+' of Base64. Relaxed escaping is safe, because the output is not HTML.
     public static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -19,10 +19,10 @@ internal static class JsonLine
 
     public static JsonNode From(Literal literal) => JsonNode.Parse(JsonText.Write(literal), null, new() { MaxDepth = DepthMax })!;
 
-    /// <summary>The items of an array that is written piece by piece: see <see cref="JsonParts"/>.</summary>
+    /// <summary>Converts items lazily, for an array that <see cref="JsonParts"/> writes item by item.</summary>
     public static IEnumerable<JsonNode?> Each<T>(IEnumerable<T> items, Func<T, JsonNode?> each) => items.Select(each);
 
     public static JsonArray Array<T>(IEnumerable<T> items, Func<T, JsonNode?> each) => new([.. items.Select(each)]);
 
-    private const int DepthMax = 256;   // the deepest payload, and what is around it
+    private const int DepthMax = 256;   // The limit covers the deepest payload and the JSON around it.
 }

@@ -3,21 +3,21 @@ using System.Text.Json.Nodes;
 
 namespace Hhs.Node.Output;
 
-/// <summary>A JSON object that is written piece by piece, since its arrays can have a million items.</summary>
+/// <summary>A JSON object that is streamed to the output, because its arrays can have a million items.</summary>
 internal sealed class JsonParts
 {
     private readonly List<(string Name, object? Value)> _parts = [];
 
-    /// <summary>Adds a property: JSON, a text or a number, or of an array its items, which are made as they are written.</summary>
+    /// <summary>Adds a property. The value is a JSON node, a string, a number, or a lazy sequence of nodes that is written as an array.</summary>
     public object? this[string name]
     {
         set => _parts.Add((name, value));
     }
 
-    /// <summary>Adds the properties of another one.</summary>
+    /// <summary>Adds all properties of another object.</summary>
     public void Add(JsonParts others) => _parts.AddRange(others._parts);
 
-    /// <summary>Writes it as a line.</summary>
+    /// <summary>Writes the object as one line of JSON.</summary>
     public void WriteTo(TextWriter to)
     {
         string before = "{";

@@ -2,10 +2,10 @@ using Hhs.Model;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Long arguments in the message of a failure. Repeated whole, they would push the reason off the screen.</summary>
+/// <summary>Shortens long arguments that an error message quotes, because they would push the reason off the screen.</summary>
 internal static class LongArguments
 {
-    /// <summary>Leaves only the beginning of each.</summary>
+    /// <summary>Replaces each long argument in the message with its beginning.</summary>
     public static string Shorten(string message, ParseResult parsed)
     {
         foreach (string argument in parsed.Tokens.Select(token => token.Value).Where(text => text.Length > WholeMax).OrderByDescending(text => text.Length))
@@ -16,5 +16,5 @@ internal static class LongArguments
         return message;
     }
 
-    private const int WholeMax = 256;   // paths and addresses stay whole
+    private const int WholeMax = 256;   // The limit is high enough that paths and addresses are not shortened.
 }

@@ -4,25 +4,25 @@ using Spectre.Console;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Standard output of a command: JSON lines, plain text, or tables where a terminal shows them.</summary>
+/// <summary>Writes a command's results to standard output, as JSON lines, plain text, or framed tables in a terminal.</summary>
 internal sealed class Report(bool json)
 {
-    /// <summary>Whether scripts read the output.</summary>
+    /// <summary>Whether the output is JSON, as requested with <c>--json</c>.</summary>
     public bool Json => json;
 
-    /// <summary>Whether a person looks at it: no ANSI codes go anywhere else.</summary>
+    /// <summary>Whether the output is an interactive terminal. ANSI codes are written only if this is true.</summary>
     public bool Terminal { get; } = !json && CommandIo.Current is null && !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb";
 
-    /// <summary>A result in both forms; only one of them is made.</summary>
+    /// <summary>Writes a result as JSON or as text. Only the function for the selected format is called.</summary>
     public void Write(Func<JsonObject> forScripts, Func<string> forPeople) => Console.Out.WriteLine(json ? JsonLine.Of(forScripts()) : forPeople());
 
-    /// <summary>The same of a node that runs on, also where that cannot be written.</summary>
+    /// <summary>Writes a result like <see cref="Write"/>, but ignores I/O errors, so that a long-running node survives a broken output.</summary>
     public void Tell(Func<JsonObject> forScripts, Func<string> forPeople) => Try(() => Write(forScripts, forPeople));
 
     /// <summary>Writes a warning to standard error.</summary>
     public void Warn(string message) => Failure.Warn(Console.Error, json, message);
 
-    /// <summary>Writes what is no reason to end if nobody can be told: the disk of a log can be full, and a terminal closed.</summary>
+    /// <summary>Runs a write and ignores I/O errors. A full log disk or a closed terminal is no reason to end the process.</summary>
     public static void Try(Action write)
     {
         try
@@ -34,8 +34,8 @@ internal sealed class Report(bool json)
         }
     }
 
-    /// <summary>Rows of text, one JSON object each for scripts.</summary>
-    /// <remarks>Very many are made anew as they are written, and kept by nobody.</remarks>
+    /// <summary>Writes rows of text as a table: framed in a terminal, and otherwise as aligned columns.</summary>
+    /// <remarks>The rows are enumerated several times and not buffered, so that very large tables need little memory.</remarks>
     public void Table(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<string>> rows)
     {
         if (Terminal && !rows.Skip(FramedMax).Any())
@@ -49,7 +49,7 @@ internal sealed class Report(bool json)
         foreach (var row in rows.Prepend(columns)) output.WriteLine(string.Join("  ", row.Select((cell, i) => cell.PadRight(widths[i]))).TrimEnd());
     }
 
-    /// <summary>A table for a terminal; its cells are text, not markup.</summary>
+    /// <summary>Builds a framed table for a terminal. The cells are escaped, so they are never interpreted as markup.</summary>
     public static Table Framed(IReadOnlyList<string> columns, IReadOnlyList<IReadOnlyList<string>> rows)
     {
         var table = new Table().Border(TableBorder.Rounded);
@@ -58,7 +58,7 @@ internal sealed class Report(bool json)
         return table;
     }
 
-    /// <summary>Makes text from a peer harmless to a terminal: control characters are shown, not obeyed.</summary>
+    /// <summary>Escapes control characters, so that text from a peer cannot control the terminal.</summary>
     public static string Visible(string text) => StderrLogger.Visible(text);
 
     private const int FramedMax = 10_000;

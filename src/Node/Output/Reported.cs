@@ -1,6 +1,6 @@
 namespace Hhs.Node.Output;
 
-/// <summary>Progress that is shown at once. System.Progress would report on other threads, late and out of order.</summary>
+/// <summary>Reports progress synchronously. System.Progress would report on other threads, late and out of order.</summary>
 internal sealed class Reported(Action<long> show) : IProgress<long>
 {
     public void Report(long value) => show(value);

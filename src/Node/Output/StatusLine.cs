@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Status of a running node: one line that is written over in a terminal, a new line for each change elsewhere.</summary>
+/// <summary>Prints the status of a running node. In a terminal it overwrites one line, and otherwise it prints a new line for each change.</summary>
 internal sealed class StatusLine(Report report)
 {
     private (int Objects, int Parts, long Entries, int Peers)? _told;
@@ -23,7 +23,7 @@ internal sealed class StatusLine(Report report)
         }, () => text);
     }
 
-    /// <summary>What follows starts on a line of its own.</summary>
+    /// <summary>Ends the status line, so that further output starts on a new line.</summary>
     public void End()
     {
         if (report.Terminal) Report.Try(Console.Out.WriteLine);

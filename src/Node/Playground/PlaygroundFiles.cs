@@ -1,16 +1,19 @@
 namespace Hhs.Node.Playground;
 
-/// <summary>The files of the page, and what a browser is to take them for.</summary>
-/// <remarks>What there is to ask for is listed once: a request is a key in that list, and never a path.</remarks>
+/// <summary>The static files of the playground page, with their content types.</summary>
+/// <remarks>The files are listed once at startup. A request is only a key into that list and never a file path, which prevents path traversal.</remarks>
 internal sealed class PlaygroundFiles(string folder)
 {
     private readonly Dictionary<string, string> _files = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
         .ToDictionary(file => "/" + Path.GetRelativePath(folder, file).Replace('\\', '/'), StringComparer.Ordinal);
 
-    /// <summary>What builds them in a checkout.</summary>
+    /// <summary>The command that builds the playground's files in a checkout of the repository.</summary>
     public const string Build = "dotnet publish src/Tab -c Release -o artifacts/tab";
 
-    /// <summary>Where they are: beside the executable, or where <see cref="Build"/> puts them in the checkout around it; null if nowhere.</summary>
+    /// <summary>
+    /// Returns the folder of the playground's files, or null if there is none.
+    /// It searches beside the executable, and then for the output of <see cref="Build"/> in the enclosing checkout.
+    /// </summary>
     public static string? Find(string executables)
     {
         string beside = Path.Combine(executables, "playground");
@@ -23,7 +26,7 @@ internal sealed class PlaygroundFiles(string folder)
         return null;
     }
 
-    /// <summary>The file of a request, and its type; null if there is none.</summary>
+    /// <summary>Returns the file and content type for a request path, or null if there is no such file.</summary>
     public (string File, string Type)? Of(string path)
     {
         if (path == "/") path = "/index.html";
@@ -32,7 +35,7 @@ internal sealed class PlaygroundFiles(string folder)
 
     private static bool IsWhole(string folder) => File.Exists(Path.Combine(folder, "index.html")) && Directory.Exists(Path.Combine(folder, "_framework"));
 
-    // Browsers run scripts, and compile WebAssembly as it comes, only if it is called that.
+    // Browsers need the correct content type to run scripts, and to compile WebAssembly while it downloads.
     private static string TypeOf(string ending) => ending switch
     {
         ".css" => "text/css; charset=utf-8",

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Node.Playground;
 
-/// <summary>The page on 127.0.0.1, and in <c>/peer.json</c> the node by which it can meet others.</summary>
+/// <summary>The web server of the playground on 127.0.0.1. It also serves <c>/peer.json</c>, with the address of the node through which pages sync.</summary>
 internal sealed class PlaygroundSite : IAsyncDisposable
 {
     private readonly PlaygroundFiles _files;
@@ -14,13 +14,13 @@ internal sealed class PlaygroundSite : IAsyncDisposable
 
     private PlaygroundSite(PlaygroundFiles files) => _files = files;
 
-    /// <summary>What to open.</summary>
+    /// <summary>The URL to open in a browser.</summary>
     public string Address => $"{_server!.Address}";
 
-    /// <summary>What browsers name as the origin of the page, by whichever name it was opened.</summary>
+    /// <summary>The origins that a browser sends for the page, for both 127.0.0.1 and localhost.</summary>
     public IEnumerable<string> Origins => [$"http://127.0.0.1:{_server!.Address.Port}", $"http://localhost:{_server.Address.Port}"];
 
-    /// <summary>The node's address; null while there is none.</summary>
+    /// <summary>The peer address of the node, or null while no node is running.</summary>
     public string? Peer { get; set; }
 
     public static async Task<PlaygroundSite> StartAsync(PlaygroundFiles files, int port)
@@ -58,7 +58,7 @@ internal sealed class PlaygroundSite : IAsyncDisposable
         else response.StatusCode = StatusCodes.Status404NotFound;
     }
 
-    // A browser keeps what it has, and asks whether that is still the file.
+    // Sends a file with an ETag, or status 304 if the browser's cached copy is still current.
     private static async Task SendAsync(HttpContext context, FileInfo file, string type, bool isGet)
     {
         string tag = $"\"{file.LastWriteTimeUtc.Ticks:x}-{file.Length:x}\"";

@@ -5,7 +5,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>Archives: written by <c>hhs export --archive</c>, taken by <c>hhs import</c>.</summary>
+/// <summary>Implements <c>hhs export --archive</c>, and the import of such an archive by <c>hhs import</c>.</summary>
 internal static class ArchiveCommands
 {
     public static async Task<int> ImportAsync(ParseResult parsed, CommandContext context, string path, Option[] unfit, CancellationToken cancel)
@@ -43,12 +43,12 @@ internal static class ArchiveCommands
         }
         return ExitCode.Ok;
 
-        // The archive also has the objects that these refer to, and writing it can be the first read of a damaged entry.
+        // Check for damage again, because the archive includes the referenced objects too, and the export may be the first read of a damaged entry.
         void CheckDraft(ArchiveReport draft) =>
             Damage.Check(context.Report, node.Journal, draft.Objects.Concat(draft.Attachments).Select(o => o.Id), acceptsLoss);
     }
 
-    // One line for all: there can be thousands, and they have no names of their own.
+    // Prints one line for all attachments, because there can be thousands and they have no names in the archive.
     private static void Tell(Report output, IReadOnlyList<ArchivedObject> files, string said)
     {
         if (files.Count == 0) return;

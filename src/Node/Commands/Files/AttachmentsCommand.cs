@@ -5,7 +5,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary><c>hhs attachments</c>: the files that objects name, and where they are.</summary>
+/// <c>hhs attachments</c>: lists the attachments that objects refer to and how much of each is stored, or deletes unreferenced attachments.
 internal static class AttachmentsCommand
 {
     public static Command Make()
@@ -29,7 +29,9 @@ internal static class AttachmentsCommand
         return command;
     }
 
-    /// <summary>The object whose attachments are meant. Warns if it can have more than this device reads.</summary>
+    /// <summary>
+    /// Resolves the object whose attachments a command uses. Warns if this device cannot read all of the object, so that attachments may be missed.
+    /// </summary>
     public static async Task<ContentHash> ResolveAsync(Report report, StoredObjects store, string name, string done)
     {
         var handle = await ObjectCommand.OpenAsync(store, name, child: null);
@@ -39,7 +41,7 @@ internal static class AttachmentsCommand
         return handle.Id;
     }
 
-    /// <summary>An attachment for scripts, without its key.</summary>
+    /// <summary>Returns the JSON description of an attachment, without its encryption key.</summary>
     public static JsonObject Json(Attachment file) => new() { ["id"] = file.Id.ToString(), ["name"] = file.Name, ["size"] = file.Size, ["type"] = file.Type };
 
     private static void Tell(Report report, IReadOnlyList<KeptAttachment> all)

@@ -8,7 +8,7 @@ using Hhs.Node.Control;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary><c>hhs backup</c> and <c>hhs restore</c>: the store as one file.</summary>
+/// <c>hhs backup</c> and <c>hhs restore</c>: copy the store into a single file, and restore it from that file.
 internal static class BackupCommands
 {
     public static Command Backup()
@@ -49,7 +49,8 @@ internal static class BackupCommands
         return ExitCode.Ok;
     }
 
-    // The copy is read, since a node may hold the store. The backup is made by now, so nothing here may fail it or ask for a passphrase.
+    // Reads the backup instead of the store, because a node may have locked the store.
+    // The backup is already complete, so this check must neither fail the command nor prompt for a passphrase.
     private static async Task WarnOfAttachmentsAsync(CommandContext context, string file, CancellationToken cancel)
     {
         try

@@ -1,19 +1,22 @@
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>Folder, standard input and terminal of the process that a command was typed in. A running node that carries it out has others.</summary>
+/// <summary>
+/// Hidden options that pass the caller's working folder, standard input and terminal to a command.
+/// A running node that executes the command would otherwise use its own.
+/// </summary>
 internal static class Caller
 {
     private static readonly Option<string?> Folder = new("--caller-folder") { Hidden = true };
     private static readonly Option<string?> Input = new("--caller-input") { Hidden = true };
     private static readonly Option<bool> Terminal = new("--caller-terminal") { Hidden = true };
 
-    /// <summary>Lets a command be told.</summary>
+    /// <summary>Adds the hidden options to a command.</summary>
     public static void AddTo(Command command)
     {
         foreach (var option in (Option[])[Folder, Input, Terminal]) command.Options.Add(option);
     }
 
-    /// <summary>Adds it to the arguments.</summary>
+    /// <summary>Adds this process's working folder, its terminal flag and the path of its buffered input to the arguments.</summary>
     public static PreparedArguments Add(string[] arguments, KeptInput? input = null)
     {
         List<string> options = [In(Environment.CurrentDirectory)];
@@ -22,26 +25,26 @@ internal static class Caller
         return new(PreparedCommand.With(arguments, [.. options]), input);
     }
 
-    /// <summary>The argument that names the folder in which a command was typed.</summary>
+    /// <summary>Returns the argument that sets the caller's working folder.</summary>
     public static string In(string folder) => $"{Folder.Name}={folder}";
 
-    /// <summary>The preparation of a command that needs the caller's folder and terminal, and no input.</summary>
+    /// <summary>Prepares the arguments of a command that needs the caller's folder and terminal, but no standard input.</summary>
     public static Task<PreparedArguments> Prepare(ParseResult parsed, string[] arguments, CancellationToken cancel) => Task.FromResult(Add(arguments));
 
-    /// <summary>A path as it was meant where it was typed.</summary>
+    /// <summary>Resolves a path against the caller's working folder.</summary>
     public static string PathOf(ParseResult parsed, string path) => Path.GetFullPath(path, parsed.GetValue(Folder) ?? Environment.CurrentDirectory);
 
-    /// <summary>The file that has standard input.</summary>
+    /// <summary>Returns the path of the temporary file with the caller's standard input, or null if there is none.</summary>
     public static string? InputOf(ParseResult parsed) => parsed.GetValue(Input);
 
-    /// <summary>Whether a person looks at standard error.</summary>
+    /// <summary>Returns whether the caller's standard error is a terminal.</summary>
     public static bool HasTerminal(ParseResult parsed) => parsed.GetValue(Terminal);
 
-    /// <summary>Shows how far a command is, where a person looks at it.</summary>
+    /// <summary>Returns a progress counter that writes to standard error, or null if the caller has no terminal.</summary>
     public static IProgress<T>? Progress<T>(ParseResult parsed, string what) where T : struct =>
         HasTerminal(parsed) ? new Shown<T>(Console.Error, what) : null;
 
-    // System.Progress would report on other threads, late and out of order.
+    // Reports synchronously, because System.Progress would report on other threads, late and out of order.
     private sealed class Shown<T>(TextWriter to, string what) : IProgress<T>
     {
         private long _last;

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary><c>hhs export</c>: the rows of an object as a file that spreadsheets open, or objects with their logs as an archive.</summary>
+/// <c>hhs export</c>: writes an object's rows as a file that spreadsheets can open, or objects with their history as an archive.
 internal static class ExportCommand
 {
     public static Command Make()
@@ -19,7 +19,7 @@ internal static class ExportCommand
             "Write the objects with their full history into this file, for 'hhs import'. It includes the objects that they refer to");
         var without = new Option<bool>("--without-attachments") { Description = "Leave attached files out of the archive" };
         var format = ImportCommand.Choice<FileFormat>("--format", "The format, if the file's name does not tell. Default: csv");
-        format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // workbooks are only read
+        format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // Workbooks can be imported, but not exported.
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
         var accept = Damage.AcceptOption();
@@ -65,7 +65,7 @@ internal static class ExportCommand
         await MissingData.WarnAsync(context.Report, node.Keeper.Home, await source.StatusAsync(cancel), name, "exported");
         if (path is null)
         {
-            // Printed rows cannot be taken back, so only a refusal may follow a failed attempt.
+            // Printed rows cannot be taken back, so a retry would duplicate them. Retry only if the second attempt is certain to refuse the damaged object.
             await (acceptsLoss ? PrintAsync() : Damage.RepeatOnNewDamageAsync(node.Journal, PrintAsync));
             CheckLoss();
             return ExitCode.Ok;
@@ -91,7 +91,7 @@ internal static class ExportCommand
             if (!acceptsLoss) CheckLoss();
         }
 
-        // Also called after the export, which can be the first read of a damaged entry.
+        // This is also called after the export, because the export may be the first read of a damaged entry.
         void CheckLoss() => Damage.Check(context.Report, node.Journal, [id], acceptsLoss);
     }
 }

@@ -7,10 +7,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>The option <c>--file</c> of <c>hhs set</c>, <c>add</c> and <c>insert</c>: files become attachments, and their references the values.</summary>
+/// <summary>
+/// The option <c>--file</c> of <c>hhs set</c>, <c>add</c> and <c>insert</c>. It stores files as attachments, and writes their references as the values.
+/// </summary>
 internal sealed class FileOption
 {
-    // It takes several, or the second file of "--file *.jpg" would be written as a text.
+    // The option accepts several values. Otherwise the second file of "--file *.jpg" would be written as a text value.
     private readonly Option<string[]> _files = new("--file")
     {
         HelpName = "FILE", AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore, CustomParser = Parse,
@@ -24,13 +26,13 @@ internal sealed class FileOption
         Caller.AddTo(command);
     }
 
-    /// <summary>How many files are named.</summary>
+    /// <summary>Returns the number of files on the command line.</summary>
     public int CountIn(ParseResult parsed) => parsed.GetValue(_files)?.Length ?? 0;
 
-    /// <summary>Refuses what is no file, and tells a running node where the command was typed.</summary>
-    /// <param name="parsed">The command.</param>
-    /// <param name="arguments">Its arguments.</param>
-    /// <param name="excluded">Names of options that do not go with files.</param>
+    /// <summary>Checks that each path is a regular file, and adds the caller's working folder to the arguments for a running node.</summary>
+    /// <param name="parsed">The parsed command line.</param>
+    /// <param name="arguments">The command's arguments.</param>
+    /// <param name="excluded">The names of the options that cannot be combined with <c>--file</c>.</param>
     public PreparedArguments Prepare(ParseResult parsed, string[] arguments, params string[] excluded)
     {
         if (CountIn(parsed) == 0) return new(arguments);
@@ -39,7 +41,7 @@ internal sealed class FileOption
         foreach (string name in parsed.GetValue(_files)!)
         {
             string path = Caller.PathOf(parsed, name);
-            // A running node has other files by these names.
+            // In a running node, a name such as /dev/stdin would refer to the node's own stream.
             if (name == "-" || WholeFile.IsDevice(path)) throw CommandException.BadInput($"{name} is a pipe or a device: save it as a file first");
             if (Directory.Exists(path)) throw CommandException.BadInput($"{path} is a folder: name files in it");
             if (!File.Exists(path)) throw CommandException.NotFound($"there is no file {path}");
@@ -47,7 +49,9 @@ internal sealed class FileOption
         return Caller.Add(arguments);
     }
 
-    /// <summary>Adds the files, and has their references written. The files of a refused write are deleted again.</summary>
+    /// <summary>
+    /// Stores the files as attachments, and passes their references to <paramref name="write"/>. If the write is refused, the attachments are deleted again.
+    /// </summary>
     public async Task<T> WriteAsync<T>(ParseResult parsed, StoredObjects store, ObjectHandle handle, Func<Literal[], Task<T>> write, CancellationToken cancel)
     {
         var added = new List<Attachment>();
@@ -58,7 +62,7 @@ internal sealed class FileOption
             isWriting = true;
             return await write([.. added.Select(file => file.ToLiteral())]);
         }
-        // After any other failure the write can still be stored.
+        // Delete the attachments only if the write has certainly not happened. After any other error, the write may still be stored.
         catch (Exception failure) when (added.Count > 0 && (!isWriting || Failure.Of(failure).Code is ExitCode.Refused or ExitCode.BadInput))
         {
             var named = isWriting ? await store.Kept.ListAsync(handle.Root, CancellationToken.None) : [];

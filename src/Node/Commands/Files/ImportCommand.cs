@@ -7,7 +7,7 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary><c>hhs import</c>: the rows of a file into an object, or the objects of an archive into the store.</summary>
+/// <c>hhs import</c>: imports the rows of a file into an object, or the objects of an archive into the store.
 internal static class ImportCommand
 {
     private static readonly Argument<string> FileName = new("FILE")
@@ -61,7 +61,7 @@ internal static class ImportCommand
     private static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel) =>
         Caller.Add(arguments, await KeptInput.ReadAsync(parsed.GetValue(FileName)!, CommandContext.DataDirectoryOf(parsed), cancel));
 
-    /// <summary>An option that is one word of several.</summary>
+    /// <summary>Creates an option whose values are the members of an enum, in kebab case.</summary>
     public static Option<T?> Choice<T>(string name, string description) where T : struct, Enum => new(name)
     {
         Description = description, HelpName = string.Join('|', Enum.GetNames<T>().Select(Typed)),
@@ -74,7 +74,7 @@ internal static class ImportCommand
         },
     };
 
-    /// <summary>The option for what stands between cells.</summary>
+    /// <summary>Creates the option <c>--separator</c>, for the character between cells.</summary>
     public static Option<char?> SeparatorOption(string description) => new("--separator")
     {
         Description = $"{description}: one character, or tab", HelpName = "CHARACTER",
@@ -130,7 +130,8 @@ internal static class ImportCommand
         }
     }
 
-    // An identity would reach peers as a row. A running node that read its own store as a file would lose SQLite's locks on it.
+    // Rejects identity files and stores. An imported identity would be synced to peers as a row.
+    // A running node that opened its own store as a plain file would lose SQLite's locks on the store.
     private static void RequireImportable(string path)
     {
         try
@@ -163,10 +164,11 @@ internal static class ImportCommand
     {
         var names = new ObjectNames(node.Journal);
         if ((ObjectNames.TryParse(name, out _) ? names.Resolve(name) : names.Find(name)) is { } found) return await node.OpenAsync(found);
-        return LocalNames.WhyNot(name) is { } why ? throw CommandException.BadInput(why) : null;   // by now another import may have given it
+        // Only the name's syntax is checked, because a concurrent import may have taken the name by now.
+        return LocalNames.WhyNot(name) is { } why ? throw CommandException.BadInput(why) : null;
     }
 
-    // The one that another import has made of this name meanwhile, if there is one.
+    // Creates the map, or opens it if a concurrent import has created a map with this name meanwhile.
     private static async Task<ObjectHandle> MakeAsync(HhsNode node, string name) =>
         (await (await node.MapAsync<Dictionary<string, object>>(name)).RecordAsync()).Object;
 
@@ -186,7 +188,7 @@ internal static class ImportCommand
         }
     }
 
-    // As it is typed: DayFirst is day-first.
+    // Converts an enum name to its command-line form: DayFirst becomes day-first.
     private static string Typed(string name) =>
         string.Concat(name.Select((c, i) => char.IsAsciiLetterUpper(c) ? (i == 0 ? "" : "-") + char.ToLowerInvariant(c) : c.ToString()));
 }

@@ -4,7 +4,7 @@ using Hhs.Files;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>Report of an import, for people and for scripts.</summary>
+/// <summary>Prints the summary of an import as text or as JSON.</summary>
 internal static class ImportTold
 {
     public static void Write(Report output, ImportReport report, string name, string what, bool dryRun)
@@ -39,7 +39,7 @@ internal static class ImportTold
         Console.Out.WriteLine($"{name}: {added}, {report.Changed} changed, {report.Unchanged} unchanged{notTaken}");
     }
 
-    /// <summary>A number of things, also of one.</summary>
+    /// <summary>Formats a count with a plural noun, and drops the noun's last letter if the count is 1.</summary>
     public static string Count(int count, string things) => string.Create(CultureInfo.InvariantCulture, $"{count} {(count == 1 ? things[..^1] : things)}");
 
     private const int ProblemsMax = 20;

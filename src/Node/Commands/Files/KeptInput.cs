@@ -4,23 +4,26 @@ using Hhs.Files;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>Standard input, or a pipe, as a file until this is disposed of: tables are read twice, and a workbook from its end.</summary>
+/// <summary>
+/// A temporary file with the contents of standard input or a pipe, which is deleted on disposal.
+/// An import needs a seekable file, because it reads a table twice and a workbook from its end.
+/// </summary>
 internal sealed class KeptInput : IDisposable
 {
     private readonly FileStream _file;
 
     private KeptInput(FileStream file) => _file = file;
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The path of the temporary file.</summary>
     public string Path => _file.Name;
 
-    /// <summary>Reads to its end what only this process can read, and once; null for a file.</summary>
-    /// <param name="name">Its path; - for standard input.</param>
-    /// <param name="folder">Takes the file: the store's, where what it has is to go. A machine's folder for temporary files can be small, or closed.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Copies standard input, a pipe or a device into a temporary file. Returns null for a regular file, which needs no copy.</summary>
+    /// <param name="name">The path of the input, or - for standard input.</param>
+    /// <param name="folder">The data folder, which gets the temporary file. The system's temporary folder may be too small, or not writable.</param>
+    /// <param name="cancel">Cancels the wait for input.</param>
     public static async Task<KeptInput?> ReadAsync(string name, string folder, CancellationToken cancel)
     {
-        // Opening a pipe waits for whoever writes, and reading a terminal cannot be cancelled.
+        // Blocking calls run on other threads, because opening a pipe waits for a writer, and a read from a terminal cannot be cancelled.
         if (await Task.Run(() => Open(name), CancellationToken.None).WaitAsync(cancel) is not { } from) return null;
         DataFolder.Prepare(folder);
         foreach (string old in Directory.GetFiles(folder, Prefix + "*").Where(IsKept)) DeleteUnused(old);
@@ -32,7 +35,7 @@ internal sealed class KeptInput : IDisposable
         {
             await Task.Run(() => from.CopyTo(to), CancellationToken.None).WaitAsync(cancel);
             await to.FlushAsync(cancel);
-            return new(new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));   // says that it is in use
+            return new(new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));   // The open handle marks the file as in use.
         }
         catch
         {
@@ -45,7 +48,7 @@ internal sealed class KeptInput : IDisposable
     private static Stream? Open(string name)
     {
         if (name == "-") return HandedFiles.OpenInput();
-        bool isOurs = WholeFile.IsDevice(name);   // a running node has other files by these names
+        bool isOurs = WholeFile.IsDevice(name);   // In a running node, a name such as /dev/stdin would refer to the node's own stream.
         if (!File.Exists(name) || (!isOurs && new FileInfo(name).Length > 0)) return null;
         var file = File.OpenRead(name);
         if (isOurs || !file.CanSeek) return file;
@@ -59,11 +62,11 @@ internal sealed class KeptInput : IDisposable
         File.Delete(_file.Name);
     }
 
-    // The folder can have people's own files.
+    // Match the exact name pattern, because the folder may also contain the user's own files.
     private static bool IsKept(string path) =>
         System.IO.Path.GetFileName(path)[Prefix.Length..] is { Length: Digits } digits && digits.All(char.IsAsciiHexDigitLower);
 
-    // One that a process left behind when it was killed. What somebody has open cannot be had alone.
+    // Deletes a temporary file that a killed process left behind. Opening it exclusively fails if another process still uses it.
     private static void DeleteUnused(string path)
     {
         try
@@ -73,7 +76,7 @@ internal sealed class KeptInput : IDisposable
         }
         catch (IOException)
         {
-            // In use.
+            // Another process still uses the file.
         }
     }
 

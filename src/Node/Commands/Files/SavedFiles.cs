@@ -2,10 +2,12 @@ using Hhs.Actors.Attachments;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>The folder of <c>hhs fetch --to</c>. A file that it has already is not saved again, so a repeated command makes no copies.</summary>
+/// <summary>
+/// Saves attachments into the folder of <c>hhs fetch --to</c>. It skips files that the folder already has, so repeating the command makes no duplicates.
+/// </summary>
 internal sealed class SavedFiles(string folder)
 {
-    /// <summary>Saves an attachment that is here; answers its path, and whether the file is new.</summary>
+    /// <summary>Saves a downloaded attachment. Returns its path, and whether a new file was written.</summary>
     public async Task<(string Path, bool IsNew)> SaveAsync(AttachmentStore store, Attachment file, IProgress<long> progress, CancellationToken cancel)
     {
         var names = Enumerable.Range(1, int.MaxValue - 1).Select(number => AttachmentStore.PathIn(folder, file.SafeName, number));

@@ -8,10 +8,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>The items of a record that is a map, as people read them.</summary>
+/// <summary>Formats a record that holds a map or a list as a table of items, for <c>hhs show</c>.</summary>
 internal static class ShownMap
 {
-    /// <summary>Adds the items to what is shown of a record, whose fields they are; null where it is no map.</summary>
+    /// <summary>
+    /// Reads the items from a record, adds them to the JSON output, and returns their table. Returns null if the record holds neither a map nor a list.
+    /// </summary>
     public static async Task<Shown?> ReadAsync(RecordHandle record, IReadOnlyList<RecordField> fields, JsonParts json, string disputed, Position? at)
     {
         bool isList = fields.Any(field => field is { Name: ListMessages.Order, Child: not null });
@@ -19,7 +21,7 @@ internal static class ShownMap
         static bool IsOfItem(RecordField field) => StoredItem.Of(field.Name).Key is not null && field.Child is null;
         if (!fields.All(field => IsOrder(field) || IsOfItem(field))) return null;
         var items = await record.Object.AskAsync<IReadOnlyList<StoredItem>>(isList ? new ListMessages.Get() : new MapMessages.Get(), at);
-        // The properties of a removed item stay as fields.
+        // A removed item leaves its properties as fields, so a record with fields but no items may be an emptied map.
         if (items.Count == 0 && (fields.Count == 0 || !await record.Object.AskAsync<bool>(new MapMessages.HadItems(), at))) return null;
         if (!isList) items = [.. items.OrderBy(item => item.Key, StringComparer.Ordinal)];
         var marked = fields.Where(field => field.IsDisputed).Select(field => StoredItem.Of(field.Name).Key).ToHashSet(StringComparer.Ordinal);

@@ -7,7 +7,7 @@ using Hhs.Sql.Postgres;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary><c>hhs tables</c>: objects as tables of SQLite files, which <c>hhs serve</c> keeps current.</summary>
+/// <c>hhs tables</c>: mirrors objects as tables in SQLite or PostgreSQL, which <c>hhs serve</c> keeps up to date.
 internal static class TablesCommand
 {
     public static Command Make()
@@ -59,7 +59,7 @@ internal static class TablesCommand
         });
     }
 
-    // What spreadsheets would open, and find to be none.
+    // These extensions are rejected, because a SQLite file with such a name would not open in a spreadsheet or another tool.
     private static readonly string[] Others = [".csv", ".tsv", ".json", ".jsonl", ".xlsx"];
 
     private static PreparedCommand Drop()
@@ -141,7 +141,7 @@ internal static class TablesCommand
     {
         var all = new List<(string Path, IReadOnlyList<TableStatus> Tables)>();
         foreach (string path in files.Paths) all.Add((path, await files.FollowAsync(path, cancel)));
-        // What people have written in one file is news for those before it.
+        // Update the earlier databases a second time, because edits from a later database may have changed their objects.
         for (int i = 0; i < all.Count - 1; i++)
             if (all[i].Tables.All(table => table.Trouble is null)) all[i] = (all[i].Path, await files.FollowAsync(all[i].Path, cancel));
         return all;
@@ -163,7 +163,7 @@ internal static class TablesCommand
         var context = new CommandContext(parsed);
         await using var node = await context.OpenOfflineAsync();
         var names = new ObjectNames(node.Journal);
-        // What is no object can be a member of a space: theatre_seats.
+        // A name that is not an object can still name an object inside a space, such as theatre_seats.
         ContentHash? IdOf(string name) => names.Find(name) ?? SqlNames.Find(node.Journal, name) ?? (name.Contains('_') ? null : names.Resolve(name));
         var chosen = objects.Select(name => (Name: name, Id: IdOf(name))).ToList();
         foreach (var (name, id) in chosen)
@@ -195,7 +195,7 @@ internal static class TablesCommand
         return ExitCode.Ok;
     }
 
-    // A table in trouble may have no object to ask.
+    // Tables with an error are skipped, because their object may not exist.
     private static async Task WarnOfMissingAsync(CommandContext context, HhsNode node, IEnumerable<TableStatus> tables, CancellationToken cancel)
     {
         foreach (var table in tables.Where(table => table is { Trouble: null, IsCurrent: true }).DistinctBy(table => table.Object))

@@ -1,13 +1,13 @@
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>Progress bar of files: one line of standard error that is written over, where the caller has a terminal.</summary>
+/// <summary>A progress bar for file transfers. It overwrites one line of standard error, and only if the caller has a terminal.</summary>
 internal sealed class TransferBar(ParseResult parsed) : IDisposable
 {
     private readonly TextWriter? _to = Caller.HasTerminal(parsed) && !parsed.GetValue(GlobalOptions.Json) ? Console.Error : null;
     private long _shownAt = Environment.TickCount64;
     private int _length;
 
-    /// <summary>Draws it anew, if it is time for that.</summary>
+    /// <summary>Redraws the bar, at most every 200 milliseconds.</summary>
     public void Show(string what, long done, long all)
     {
         if (_to is null || Environment.TickCount64 - _shownAt < EveryMilliseconds) return;
@@ -17,10 +17,10 @@ internal sealed class TransferBar(ParseResult parsed) : IDisposable
         _length = line.Length;
     }
 
-    /// <summary>Draws what a call reports of one file.</summary>
+    /// <summary>Returns a progress callback that draws the transferred bytes of one file.</summary>
     public IProgress<long> Of(string what, long all) => new Reported(done => Show(what, done, all));
 
-    /// <summary>Makes room for other output.</summary>
+    /// <summary>Erases the bar, so that other output can use the line.</summary>
     public void Clear()
     {
         if (_length > 0) Report.Try(() => _to!.Write($"\r{new string(' ', _length)}\r"));
@@ -29,7 +29,7 @@ internal sealed class TransferBar(ParseResult parsed) : IDisposable
 
     public void Dispose() => Clear();
 
-    // A line that wraps cannot be written over.
+    // Long names are truncated, because a line that wraps cannot be overwritten.
     private static string Line(string what, long done, long all)
     {
         int filled = all > 0 ? (int)(Cells * Math.Min(done, all) / all) : 0;

@@ -5,7 +5,7 @@ using Hhs.Node.Health;
 
 namespace Hhs.Node.Commands.Inspection;
 
-/// <summary><c>hhs actors</c>: what the parts of the running node do at present.</summary>
+/// <c>hhs actors</c>: shows the actor tree of the running node, with each actor's current state.
 internal static class ActorsCommand
 {
     public static Command Make()
@@ -48,7 +48,7 @@ internal static class ActorsCommand
         {
             throw CommandException.NotFound($"there is no actor and no object '{path}': 'hhs actors' shows the node's parts, 'hhs list' its objects");
         }
-        // A node of a cluster has its registry below what finds the other nodes' objects.
+        // In a cluster node, the objects' actors are one level deeper, below objects/registry.
         return node.Actors($"objects/{name}", most) ?? node.Actors($"objects/registry/{name}", most)
             ?? throw CommandException.NotFound($"object {path} has no actor here: it is unloaded (passivated), or on another node of the cluster");
     }

@@ -4,7 +4,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Node.Commands.Inspection;
 
-/// <summary>Rates of the runtime's counters while somebody looks; a node that nobody looks at has no cost from it.</summary>
+/// <summary>Sums the counters of the Hhs meter during a measurement. It listens only until it is disposed of, so it costs nothing at other times.</summary>
 internal sealed class NodeRates : IDisposable
 {
     private readonly MeterListener _listener = new();
@@ -23,13 +23,13 @@ internal sealed class NodeRates : IDisposable
         _listener.Start();
     }
 
-    /// <summary>What an instrument has added up to since the beginning.</summary>
+    /// <summary>Returns the sum of an instrument's measurements since this instance was created.</summary>
     public double this[string instrument]
     {
         get { lock (_lock) return _sums.GetValueOrDefault(instrument); }
     }
 
-    /// <summary>The same for each second.</summary>
+    /// <summary>Converts a sum to a rate per second, over the time since this instance was created.</summary>
     public double PerSecond(double sum) => Math.Round(sum / Stopwatch.GetElapsedTime(_started).TotalSeconds, 1);
 
     private void Add(Instrument instrument, double value)

@@ -6,8 +6,8 @@ using Spectre.Console.Rendering;
 
 namespace Hhs.Node.Commands.Inspection;
 
-/// <summary><c>hhs top</c>: what the running node does at present, over and over in a terminal, once elsewhere.</summary>
-/// <remarks>The node measures and answers one look; this process, which has the terminal, asks again and draws.</remarks>
+/// <summary><c>hhs top</c>: shows the current activity of the running node. It refreshes continuously in a terminal, and otherwise prints once.</summary>
+/// <remarks>The node takes one sample for each request. The calling process has the terminal, so it repeats the request and draws the display.</remarks>
 internal static class TopCommand
 {
     private static readonly Option<bool> Once = new("--once")
@@ -33,7 +33,7 @@ internal static class TopCommand
         return command;
     }
 
-    /// <summary>Whether it draws by itself, and asks the node for what is to be seen.</summary>
+    /// <summary>Returns whether the command draws a live display in the calling process, and polls the node for samples.</summary>
     public static bool IsLive(ParseResult parsed) =>
         !parsed.GetValue(Once) && new Report(parsed.GetValue(GlobalOptions.Json)).Terminal;
 
@@ -43,7 +43,7 @@ internal static class TopCommand
         if (!cancel.IsCancellationRequested) throw await context.NoNodeAsync();
     }
 
-    // Null when no node is there, or Ctrl-C came, which is how it ends.
+    // Requests one sample from the node. Returns null if no node is running, or after Ctrl-C, which is the normal way to end the command.
     private static async Task<TopSample?> AskAsync(string folder, CancellationToken cancel)
     {
         using StringWriter answer = new(), errors = new();
@@ -72,7 +72,8 @@ internal static class TopCommand
         if (sample.Objects.Count > 0) report.Table(ObjectColumns, ObjectRows(sample));
     }
 
-    // Two lines of summary, and of each table four that frame it and one that counts the others: what is taller than the terminal is cut.
+    // The rows are limited to fit the terminal. Twelve lines are reserved: two for the summary,
+    // and for each table four for the frame and one for the count of omitted rows.
     private static Rows Picture(TopSample sample)
     {
         int most = Math.Max(1, (AnsiConsole.Profile.Height - 12) / 2);

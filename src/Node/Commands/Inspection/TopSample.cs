@@ -2,18 +2,18 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Node.Commands.Inspection;
 
-/// <summary>Sample of a node's activity within one second.</summary>
-/// <param name="SessionCount">Peers that are connected.</param>
-/// <param name="ObjectCount">Objects in the store.</param>
-/// <param name="Awake">Those that have an actor at present.</param>
-/// <param name="Entries">Entries in the store.</param>
-/// <param name="EntriesPerSecond">Entries stored, written here or come from peers.</param>
-/// <param name="CommitsPerSecond">Durable writes that these shared.</param>
-/// <param name="CommitMs">How long one of them took on average; null if there was none.</param>
-/// <param name="ReceivedPerSecond">Bytes from peers.</param>
-/// <param name="SentPerSecond">Bytes to peers.</param>
-/// <param name="Sessions">The sessions with the longest round trips.</param>
-/// <param name="Objects">The objects that grew most.</param>
+/// <summary>A one-second sample of a node's activity.</summary>
+/// <param name="SessionCount">The number of connected peers.</param>
+/// <param name="ObjectCount">The number of objects in the store.</param>
+/// <param name="Awake">The number of objects that are loaded, not passivated.</param>
+/// <param name="Entries">The number of entries in the store.</param>
+/// <param name="EntriesPerSecond">The rate of stored entries, both written locally and received from peers.</param>
+/// <param name="CommitsPerSecond">The rate of journal commits. One commit can store many entries.</param>
+/// <param name="CommitMs">The average duration of a commit in milliseconds, or null if there was no commit.</param>
+/// <param name="ReceivedPerSecond">The bytes per second received from peers.</param>
+/// <param name="SentPerSecond">The bytes per second sent to peers.</param>
+/// <param name="Sessions">The sessions with the longest round-trip times.</param>
+/// <param name="Objects">The objects that gained the most entries.</param>
 internal sealed record TopSample(
     int SessionCount,
     int ObjectCount,
@@ -27,13 +27,13 @@ internal sealed record TopSample(
     IReadOnlyList<TopSample.Session> Sessions,
     IReadOnlyList<TopSample.Growing> Objects)
 {
-    /// <summary>A peer that is connected.</summary>
+    /// <summary>A session with a connected peer.</summary>
     public sealed record Session(string KeyId, string Remote, bool Inbound, double? RoundTripMs);
 
-    /// <summary>An object that grows.</summary>
+    /// <summary>An object that gained entries during the sample.</summary>
     public sealed record Growing(string Id, string Name, double EntriesPerSecond);
 
-    /// <summary>Looks at a node for a second.</summary>
+    /// <summary>Measures a node's activity for one second.</summary>
     public static async Task<TopSample> TakeAsync(HhsNode node, CancellationToken cancel)
     {
         using var rates = new NodeRates();
@@ -64,7 +64,7 @@ internal sealed record TopSample(
             Objects: [.. growing.Select(o => new Growing(o.Id.ToString(), Report.Visible(string.Join(", ", names![o.Id])), rates.PerSecond(o.Grown)))]);
     }
 
-    // Beside its objects the registry has one actor, for those that sleep.
+    // One child is subtracted, because the registry has one extra actor for the passivated objects.
     private static int AwakeIn(HhsNode node) => ((node.Actors("objects/registry", most: 0) ?? node.Actors("objects", most: 0))?.ChildCount ?? 1) - 1;
 
     private const int Most = 20;

@@ -20,7 +20,7 @@ internal static class VerifyCommand
         return command;
     }
 
-    // The identity stays where it is: only its owner may decide that two folders hold one.
+    // The identity file is not copied, because only its owner may decide that two folders share one identity.
     private static int Salvage(CommandContext context, string folder)
     {
         if (context.Settings.Journal.Provider != JournalProvider.Sqlite)

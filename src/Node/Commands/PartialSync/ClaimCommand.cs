@@ -10,7 +10,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Node.Commands.Parts;
 
-/// <summary><c>hhs claim</c>: signs what an object comes to, or holds what somebody else has signed against the log that is here.</summary>
+/// <c>hhs claim</c>: signs a snapshot of an object, or checks a signed snapshot against the local full copy.
 internal static class ClaimCommand
 {
     private static readonly Option<string?> Check = Options.Path("--check", "FILE",
@@ -96,7 +96,7 @@ internal static class ClaimCommand
         }
         var (author, claimed, truth) = (claim.Author.KeyId, claim.Head.Root, here.Root);
         bool isTrue = claimed == truth;
-        // With the log here it is the proof, so nothing that its author says is believed here any more.
+        // The local log proves that the snapshot is false. The snapshot is stored, so that this node no longer trusts its signer.
         if (!isTrue) FalseClaims.Add(node.Journal, claim);
         report.Write(
             () => new JsonObject

@@ -7,7 +7,7 @@ using Hhs.Sql.Postgres;
 
 namespace Hhs.Node.Commands.Parts;
 
-/// <summary><c>hhs drop</c>: deletes an object from this node, or the part of one that is here.</summary>
+/// <c>hhs drop</c>: deletes the full or partial copy of an object from this node.
 internal static class DropCommand
 {
     public static Command Make()
@@ -28,7 +28,7 @@ internal static class DropCommand
                 await RequireNoLossAsync($"'hhs join {id} --peer ... --until-synced' sends changes, and 'hhs serve' connects to peers");
                 await node.DropPartAsync(id, cancel);
             }
-            else if (!node.Journal.Contains(id, id))   // a part that was dropped leaves its name, by which it is joined again
+            else if (!node.Journal.Contains(id, id))   // A dropped partial copy leaves its name behind, so that it can be joined again by that name.
             {
                 if (!parsed.GetValue(whole))
                     throw CommandException.NotFound($"only the name '{name}' is left here: 'hhs drop {name} --whole' frees it");

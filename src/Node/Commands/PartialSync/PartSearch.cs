@@ -6,17 +6,19 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Parts;
 
-/// <summary>The search for a part of an object: says at once that somebody could show it who is not believed, while others are waited for.</summary>
+/// <summary>
+/// Downloads a partial copy for <c>hhs join</c>. While it waits for a trusted peer, it warns if an untrusted peer could supply the snapshot.
+/// </summary>
 internal sealed class PartSearch(HhsNode node, ContentHash id, PartTerms terms, bool json)
 {
     private readonly Stopwatch _sinceLook = Stopwatch.StartNew();
     private bool _hasWarned;
 
-    /// <summary>Has the part here; fails when the node's own time for that is up.</summary>
+    /// <summary>Downloads and opens the partial copy. Fails when the node's own timeout for the download expires.</summary>
     public Task<ObjectHandle> TakeAsync(CancellationToken cancel) =>
         terms.ThenWhole ? node.OpenByStateAsync(id, terms.Trusted, cancel) : node.TakePartAsync(id, terms.Selections, terms.Trusted, cancel);
 
-    /// <summary>Looks whether there is something to say.</summary>
+    /// <summary>Prints a warning, only once, if an untrusted peer could supply the snapshot. It checks at most once a second.</summary>
     public async Task LookAsync()
     {
         if (_hasWarned || _sinceLook.Elapsed < Often) return;
@@ -26,11 +28,11 @@ internal sealed class PartSearch(HhsNode node, ContentHash id, PartTerms terms, 
         Failure.Warn(Console.Error, json, doubt.Why);
     }
 
-    /// <summary>Why the part has not come, where somebody has the object.</summary>
+    /// <summary>Returns the error that explains why the partial copy has not arrived, or null if no peer is known to have the object.</summary>
     public async Task<CommandException?> FailureAsync() =>
         await WhyNotAsync() is { IsFound: true } why ? new(ExitCode.Failed, $"the partial copy of {id} was not downloaded: {why.Why}") : null;
 
-    /// <summary>Ends the search. What was here before stays; what never came is looked for no more, as a whole object is not.</summary>
+    /// <summary>Cancels the request if no partial copy has arrived, as a failed join of a full copy does. An existing partial copy stays.</summary>
     public async Task EndAsync()
     {
         if (new StoredPart(node.Journal, id) is { Terms: not null, Head: null }) await node.DropPartAsync(id, CancellationToken.None);
@@ -42,7 +44,7 @@ internal sealed class PartSearch(HhsNode node, ContentHash id, PartTerms terms, 
         {
             return await node.WhyNoPartAsync(id);
         }
-        catch (HhsException)   // the search has not begun, or has ended
+        catch (HhsException)   // The download has not begun, or has already ended.
         {
             return null;
         }

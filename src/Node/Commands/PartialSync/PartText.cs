@@ -5,10 +5,10 @@ using Hhs.Actors.Parts;
 
 namespace Hhs.Node.Commands.Parts;
 
-/// <summary>Description of a part: what of the object is here, and what that rests on.</summary>
+/// <summary>Describes a partial copy, as text or as JSON.</summary>
 internal static class PartText
 {
-    /// <summary>For a person: what is here, by whose word, since when, and what is not safe yet.</summary>
+    /// <summary>Returns a description with the selected range, the snapshot's signer and arrival time, and the number of unconfirmed local changes.</summary>
     public static string Of(PartStatus part) =>
         $"partial copy: {part.Holds}, from a snapshot signed by {part.ClaimedBy}, received at {Time(part)}. {Missing(part)}{Unconfirmed(part.Unconfirmed)}";
 

@@ -6,10 +6,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Parts;
 
-/// <summary>Range of an object that <c>hhs join</c> takes as a partial copy.</summary>
-/// <param name="asked">The part asked for; null where none is.</param>
-/// <param name="believed">Who is believed about it.</param>
-/// <param name="isAboutPart">Whether it makes no sense for a whole object.</param>
+/// <summary>The partial sync options of <c>hhs join</c>: <c>--part</c>, <c>--state-first</c> and <c>--trust</c>.</summary>
+/// <param name="asked">The requested partial copy, or null if none was requested.</param>
+/// <param name="believed">The keys whose signed snapshots are trusted.</param>
+/// <param name="isAboutPart">Whether an option was given that applies only to partial copies.</param>
 internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed, bool isAboutPart)
 {
     private static readonly Option<string[]> Part = Options.Repeated("--part", "PART",
@@ -32,7 +32,10 @@ internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed
         command.Options.Add(Trust);
     }
 
-    /// <summary>The part to take; null for a full copy. A part that is here stays, and the peers that are named now are trusted for it, too.</summary>
+    /// <summary>
+    /// Returns the terms of the partial copy to sync, or null for a full copy.
+    /// Without a new request, an existing partial copy keeps its range, and also trusts the keys of this command.
+    /// </summary>
     public PartTerms? Of(IJournal journal, ContentHash id)
     {
         if (asked is not null) return asked;
@@ -40,11 +43,11 @@ internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed
         return isAboutPart ? throw TrustsForNothing : null;
     }
 
-    /// <summary>Reads the options.</summary>
+    /// <summary>Reads and validates the options.</summary>
     /// <param name="parsed">The command line.</param>
-    /// <param name="named">Peers that somebody has named with their keys.</param>
-    /// <param name="type">The object's type as an invitation says it; empty where nobody does.</param>
-    /// <param name="hasStore">Whether a part can be here already.</param>
+    /// <param name="named">The peers from the options or the invitation. Their keys are trusted.</param>
+    /// <param name="type">The object's type from the invitation, or empty if the type is unknown.</param>
+    /// <param name="hasStore">Whether a store exists, which may already contain a partial copy.</param>
     public static WantedPart Of(ParseResult parsed, IEnumerable<PeerAddress> named, string type, bool hasStore)
     {
         string[] parts = parsed.GetValue(Part)!, trusted = parsed.GetValue(Trust)!;

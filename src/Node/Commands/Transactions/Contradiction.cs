@@ -8,13 +8,15 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Contradiction of the seal authority of a space with itself, as the commands that say what is final tell it.</summary>
+/// <summary>
+/// A set of contradicting seals by a space's seal authority. The commands that report whether transactions are final print it as a warning.
+/// </summary>
 internal sealed record Contradiction(string SealAuthority, IReadOnlyList<ContentHash> Seals)
 {
-    /// <summary>For a person: what it means, and what to do.</summary>
+    /// <summary>The warning as text, which explains the consequence and what to do.</summary>
     public string Text => $"NOT FINAL: {SpaceText.Contradiction(SealAuthority, Seals)}";
 
-    /// <summary>For a script.</summary>
+    /// <summary>The warning as JSON.</summary>
     public JsonObject Json => new()
     {
         ["sealAuthority"] = SealAuthority,
@@ -22,7 +24,7 @@ internal sealed record Contradiction(string SealAuthority, IReadOnlyList<Content
         ["says"] = SpaceText.Contradiction(SealAuthority, Seals),
     };
 
-    /// <summary>Looks for one; null in the ordinary case.</summary>
+    /// <summary>Returns the contradicting seals of a space, or null in the normal case that there are none.</summary>
     public static async Task<Contradiction?> FindAsync(ObjectHandle space, Position? at = null) =>
         await space.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at) is { Count: > 0 } seals
             ? new((await space.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate())).SealAuthority!, seals) : null;

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary><c>hhs create space NAME</c>.</summary>
+/// <c>hhs create space NAME</c>: creates a space, whose objects change together in transactions.
 internal static class CreateSpace
 {
     public static Command Make()

@@ -7,23 +7,25 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Explanation of what became of an entry of a space, for people and for scripts; in the words of <see cref="SpaceText"/>.</summary>
-/// <param name="members">The members, for their names.</param>
+/// <summary>
+/// Formats the explanation of why an entry of a space is committed or rolled back, as text or as JSON. The wording is from <see cref="SpaceText"/>.
+/// </summary>
+/// <param name="members">The objects of the space, which supply the names for their ids.</param>
 internal sealed class ExplanationText(IReadOnlyList<SpaceMember> members)
 {
     public static string Fate(Fate fate) => fate switch { Model.Settling.Fate.Live => "live", Model.Settling.Fate.Void => "void", _ => "pending" };
 
-    /// <summary>Why an entry is not live; empty if it is.</summary>
+    /// <summary>Returns the reason why an entry is not committed, or an empty string if it is committed.</summary>
     public string Reason(Explanation account) => Report.Visible(SpaceText.Reason(account, Name));
 
-    /// <summary>What an entry required, in words.</summary>
+    /// <summary>Returns the entry's preconditions as text.</summary>
     public IReadOnlyList<string> Required(Explanation account) => [.. account.Require.Select(Condition)];
 
-    /// <summary>What an entry does, in words.</summary>
+    /// <summary>Returns the entry's operations as text.</summary>
     public static IReadOnlyList<string> Done(Explanation account) =>
         [.. account.Operations.Select(op => Report.Visible(SpaceText.Operation(op.Member.Name, op.Payload)))];
 
-    /// <summary>The whole of it, for a script.</summary>
+    /// <summary>Returns the complete explanation as JSON.</summary>
     public JsonObject Json(Explanation account)
     {
         var json = new JsonObject

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary><c>hhs member SPACE NAME TYPE</c>.</summary>
+/// <c>hhs member SPACE NAME TYPE</c>: adds an object to a space.
 internal static class MemberCommand
 {
     public static Command Make()

@@ -6,7 +6,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary><c>hhs review</c>, <c>explain</c>, <c>seal</c>, and <c>resolve</c> as far as it is about a space.</summary>
+/// <summary>Implements <c>hhs review</c>, <c>hhs explain</c> and <c>hhs seal</c>, and <c>hhs resolve</c> for spaces.</summary>
 internal static class ReviewCommands
 {
     public static Command Review()
@@ -43,7 +43,7 @@ internal static class ReviewCommands
                 ])]);
                 Console.Out.WriteLine("decide with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
             }
-            // A script reads an item in each line, and there may be none.
+            // In JSON mode the warning is written to standard error, because scripts expect one transaction on each output line, and the list may be empty.
             if (contradiction is not null && context.Report.Json) Failure.Warn(Console.Error, json: true, contradiction.Text);
             else if (contradiction is not null) Console.Out.WriteLine(contradiction.Text);
             return ExitCode.Ok;
@@ -85,7 +85,7 @@ internal static class ReviewCommands
         });
     }
 
-    /// <summary>Answers a transaction that was not done.</summary>
+    /// <summary>Retries or dismisses a rolled-back transaction. Returns the new entry, and a word that describes the action.</summary>
     public static async Task<(ContentHash? Entry, string Done)> ResolveAsync(SpaceHandle space, string[] words)
     {
         if (words is not [var text, "retry" or "dismiss"])

@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Table of a space's members, as <c>hhs show</c> shows it.</summary>
+/// <summary>Formats the objects of a space as a table and as JSON, for <c>hhs show</c>.</summary>
 internal static class ShownSpace
 {
     public static async Task<Shown> ReadAsync(ObjectHandle handle, Position? at)
@@ -42,7 +42,7 @@ internal static class ShownSpace
         bool IsDisputed(SpaceMember member) => conflicts.Any(conflict => conflict.Member.Id == member.Id);
     }
 
-    // What a type that holds many things shows is listed; a register's value is one, whatever it is.
+    // The contents of a collection are printed as a comma-separated list. A register's value is printed as one value, even if it is an array or a map.
     private static string TextOf(SpaceSnapshot snapshot, SpaceMember member) => snapshot.ValueOf(member) switch
     {
         null => member is RegisterMember ? "(nothing)" : "(not read)",

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Common part of the commands on spaces: opening one, and naming entries.</summary>
+/// <summary>Shared helpers of the commands for spaces, which open the space and resolve entry arguments.</summary>
 internal static class SpaceCommand
 {
     public static Argument<string> Target() => new("SPACE") { Description = "Name, id, or the first 6 or more characters of an id" };
@@ -12,9 +12,9 @@ internal static class SpaceCommand
     public static Argument<string> Entry() =>
         new("ENTRY") { Description = "An entry, or the first 6 or more characters of one, as 'hhs review' and 'hhs log' show them" };
 
-    /// <summary>A command that works on a space that is stored here.</summary>
-    /// <param name="command">The command, with what it takes beside the space.</param>
-    /// <param name="run">What it does; answers the exit code.</param>
+    /// <summary>Adds the SPACE argument to a command, and sets an action that opens the locally stored space.</summary>
+    /// <param name="command">The command, with its other arguments and options.</param>
+    /// <param name="run">The command's action, which returns the exit code.</param>
     public static Command On(Command command, Func<ParseResult, CommandContext, SpaceHandle, Task<int>> run)
     {
         var target = Target();
@@ -30,7 +30,7 @@ internal static class SpaceCommand
         return command;
     }
 
-    /// <summary>A space that is here.</summary>
+    /// <summary>Returns a space handle for an object, once the space is available locally.</summary>
     public static async Task<SpaceHandle> OpenAsync(ObjectHandle handle)
     {
         var space = new SpaceHandle(handle, null);
@@ -38,7 +38,7 @@ internal static class SpaceCommand
         return space;
     }
 
-    /// <summary>The entry of a space that is meant by a text.</summary>
+    /// <summary>Resolves a full hash, or a unique prefix of a hash, to an entry of the space.</summary>
     public static async Task<ContentHash> EntryOf(SpaceHandle space, string text)
     {
         if (ContentHash.TryParse(text, out var hash)) return hash;

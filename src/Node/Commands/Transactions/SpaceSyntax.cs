@@ -7,12 +7,14 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Conditions and operations as a person types them: <c>seats absent 12</c>, <c>stock add -1</c>. See <see cref="TypeWords"/>.</summary>
-/// <param name="members">The members of the space.</param>
-/// <param name="isJson">Whether values are JSON.</param>
+/// <summary>
+/// Parses the preconditions and operations of <c>hhs tx</c>, such as <c>seats absent 12</c> and <c>stock add -1</c>. See <see cref="TypeWords"/>.
+/// </summary>
+/// <param name="members">The objects of the space.</param>
+/// <param name="isJson">Whether values are parsed as JSON.</param>
 internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJson)
 {
-    /// <summary>A condition: <c>MEMBER KIND [ARGUMENT]</c>, several of them with <c>||</c> between of which one has to hold, or JSON.</summary>
+    /// <summary>Parses a precondition. The text is <c>MEMBER KIND [ARGUMENT]</c>, several such alternatives separated by <c>||</c>, or JSON.</summary>
     public Requirement Condition(string text)
     {
         if (text.TrimStart().StartsWith('{')) return new(WithIds(Values.Json(text, $"'{text}'"), text));
@@ -20,7 +22,9 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         return parts is [var only] ? One(only) : Requirement.AnyOf([.. parts.Select(One)]);
     }
 
-    /// <summary>An operation: <c>MEMBER VERB [ARGUMENT]</c>, or the member and a payload as JSON.</summary>
+    /// <summary>
+    /// Parses an operation, and adds it to the transaction. The text is <c>MEMBER VERB [ARGUMENT]</c>, or a member followed by a JSON payload.
+    /// </summary>
     public void Operation(string text, Transaction transaction)
     {
         var (member, rest) = Named(text, "--do");
@@ -48,7 +52,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         }
     }
 
-    /// <summary>The member that a name or an id says.</summary>
+    /// <summary>Resolves a name or an id to an object of the space.</summary>
     public SpaceMember Member(string text)
     {
         if (ContentHash.TryParse(text, out var id) && members.FirstOrDefault(member => member.Id == id) is { } known) return known;
@@ -73,7 +77,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         {
             var (kind, pair) = Split(asked);
             if (kind != "holds" || pair is null) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=PERMISSION");
-            // The '=' that parts them is not the one that a key id ends with.
+            // Split at the last '=', because a key id itself ends with '='.
             int at = pair.LastIndexOf('=');
             if (at <= 0) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=PERMISSION");
             return Requirement.Holds(Keys.ParseId(pair[..at]), pair[(at + 1)..]);
@@ -85,7 +89,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
             $"--require '{text}': a {Kinds.Of(member.TypeId)} has no condition '{word}'; it has {TypeWords.ConditionsOf(member.TypeId)}, or any as JSON");
     }
 
-    // A name can have spaces: the longest one that fits is meant.
+    // Splits the text into the object and the rest. A name can contain spaces, so the longest matching name wins.
     private (SpaceMember Member, string Says) Named(string text, string option)
     {
         var spellings = members.SelectMany(member => (string[])[.. Accents.Spellings(member.Name), member.Id.ToString()]);
@@ -105,7 +109,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         return at < 0 ? (text, null) : (text[..at], text[(at + 1)..]);
     }
 
-    // In JSON a member can be named, too.
+    // Replaces object names with ids in a JSON condition, so that JSON can use names too.
     private Literal WithIds(Literal literal, string text)
     {
         if (literal is not Literal.Map { Count: > 0 } map)

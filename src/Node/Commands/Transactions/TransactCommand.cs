@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary><c>hhs tx SPACE</c>.</summary>
+/// <c>hhs tx SPACE</c>: runs a transaction in a space.
 internal static class TransactCommand
 {
     private static readonly Option<string?> File = Options.Path("--file", "FILE",
@@ -58,7 +58,7 @@ internal static class TransactCommand
     };
 }
 
-/// <summary>A transaction in a file.</summary>
+/// <summary>A transaction that was read from the JSON file of <c>hhs tx --file</c>.</summary>
 internal sealed record TransactionFile(IReadOnlyList<Literal> Require, IReadOnlyList<Literal> Do, string? OnConflict)
 {
     public static readonly TransactionFile Empty = new([], [], null);

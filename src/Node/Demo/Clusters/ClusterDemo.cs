@@ -6,7 +6,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary><c>hhs demo --scenario cluster</c>: three nodes on one database act as one peer. Under load, one is killed and one leaves.</summary>
+/// <c>hhs demo --scenario cluster</c>: three nodes on one database act as one peer. Under load, one node is killed and another leaves gracefully.
 internal sealed class ClusterDemo
 {
     private readonly DemoStage _stage;
@@ -50,7 +50,7 @@ internal sealed class ClusterDemo
         }
         finally
         {
-            await stage.KillAllAsync();   // before their database ends
+            await stage.KillAllAsync();   // The nodes must end before their database stops.
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class ClusterDemo
 
     private async Task PlayAsync()
     {
-        // The first node is the oldest, and decides where objects are.
+        // The victim is the oldest node, which decides where the objects are placed.
         var (victim, leaver) = (_nodes[0], _nodes[1]);
         await _stage.PhaseAsync("start", "Three nodes start as a cluster. Then two plain peers start, with stores of their own.", StartAsync);
         await _stage.PhaseAsync("make and sync", $"The cluster creates {_ids.Length} objects, and the peers join them.", CreateAsync);
@@ -91,7 +91,8 @@ internal sealed class ClusterDemo
         {
             await end.CancelAsync();
             await load;
-            await DemoTeam.HoldsAsync(AreSyncedAsync, _stage.Cancel, PhaseSecondsMax, LookEveryMs);   // the check says what is wrong
+            // A timeout is ignored, because the next phase reports the differences.
+            await DemoTeam.HoldsAsync(AreSyncedAsync, _stage.Cancel, PhaseSecondsMax, LookEveryMs);
         });
         await _stage.PhaseAsync("check", "Every log is read from the database, and compared with the peers.", CheckAsync);
     }
@@ -151,7 +152,7 @@ internal sealed class ClusterDemo
     private async Task ReturnAsync(DemoNode node)
     {
         var clock = Stopwatch.StartNew();
-        // As its own first seed it would found a second cluster, if the others are slow to answer.
+        // The node is removed from its own seed list. As the first seed, it would start a second cluster if the other nodes respond slowly.
         var seeds = _nodes.Except([node]).Select(other => $"\"{_places[other].Node}\"");
         await File.AppendAllTextAsync(node.ConfigFile!, $"\nhhs.cluster.seeds = [{string.Join(", ", seeds)}]\n");
         await node.StartAsync();
@@ -159,7 +160,7 @@ internal sealed class ClusterDemo
         _report.Returns.Add((node.Name, clock.Elapsed));
     }
 
-    // With all writes of the peers in the database, a peer that has as many entries has the same ones.
+    // Comparing counts is enough: once the database has all writes of the peers, a peer with the same number of entries has the same entries.
     private async Task<bool> AreSyncedAsync()
     {
         var stored = _database.Objects.ToDictionary(one => one.ObjectId.ToString(), one => one.EntryCount);
@@ -186,7 +187,7 @@ internal sealed class ClusterDemo
 
     private static string[] ObjectsIn(CommandReply reply) => reply.IsOk ? reply.Last.Texts("objects") : [];
 
-    // Waits until so many nodes have all objects between them, and notes how many each has.
+    // Waits until the given number of nodes together host all objects, and records how many objects each node hosts.
     private async Task PlacedAsync(string when, int nodes, bool isBalanced = false)
     {
         _report.Placements.Add((when, await UntilAsync(IsPlaced, $"{nodes} nodes did not share {_ids.Length} objects evenly")));
@@ -208,7 +209,7 @@ internal sealed class ClusterDemo
         async Task<bool> HoldsAsync() => (now = await LookAsync()) is not null && holds(now);
     }
 
-    // The last node is asked, since it never stops. Null if it does not answer in time.
+    // Queries the cluster's status at the last node, which the demo never stops. Returns null if that node does not respond in time.
     private async Task<ClusterPicture?> LookAsync()
     {
         var status = await _nodes[^1].RunAsync("cluster status", patience: LookMax);

@@ -4,19 +4,19 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary>The writers of the cluster demo: <c>hhs add</c> at the peers, and at whichever node of the cluster runs.</summary>
+/// <summary>Generates the write load of the cluster demo, by running <c>hhs add</c> at the peers and at the running cluster nodes.</summary>
 internal sealed class ClusterLoad(DemoNode[] nodes)
 {
     private readonly ConcurrentDictionary<string, bool> _acknowledged = [];
     private int _count, _unanswered;
 
-    /// <summary>Entries that a node of the cluster acknowledged.</summary>
+    /// <summary>The hashes of the entries that a cluster node has acknowledged.</summary>
     public ICollection<string> Acknowledged => _acknowledged.Keys;
 
-    /// <summary>Writes at nodes that failed, or got no answer in time. They may count or not.</summary>
+    /// <summary>The number of writes at cluster nodes that failed or timed out. Such a write may or may not be stored.</summary>
     public int Unanswered => _unanswered;
 
-    /// <summary>Writes to one object after the other until it is told to end. Each peer begins at another object.</summary>
+    /// <summary>Writes to the objects in round-robin order until <paramref name="end"/> is cancelled. Each peer starts at a different object.</summary>
     public Task RunAsync(string[] ids, DemoNode[] peers, CancellationToken end)
     {
         return Task.WhenAll(peers.Select(AtPeerAsync).Append(RepeatAsync(i => WriteAsync(ids[i % ids.Length], TimeSpan.FromSeconds(2)), end)));
@@ -28,10 +28,10 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         }
     }
 
-    /// <summary>Writes to objects until another node has acknowledged each; answers how long that took for each, ascending.</summary>
-    /// <param name="ids">The objects of a node that goes.</param>
-    /// <param name="isElsewhere">Whether an object has certainly left that node.</param>
-    /// <param name="signalled">Runs since the node got its signal.</param>
+    /// <summary>Writes to each object until another node acknowledges a write. Returns each object's failover time, in ascending order.</summary>
+    /// <param name="ids">The objects of the node that is killed or leaves.</param>
+    /// <param name="isElsewhere">Returns whether an object has certainly left that node.</param>
+    /// <param name="signalled">A stopwatch that was started when the node got its signal.</param>
     public async Task<TimeSpan[]> TimeMovesAsync(string[] ids, Func<string, bool> isElsewhere, Stopwatch signalled)
     {
         var waiting = new ConcurrentQueue<string>(ids);
@@ -55,7 +55,7 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         return [.. took.Order()];
     }
 
-    // False if the write was not acknowledged in time.
+    // Returns false if the write was not acknowledged in time.
     private async Task<bool> WriteAsync(string id, TimeSpan patience)
     {
         int number = Interlocked.Increment(ref _count);
@@ -66,7 +66,8 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         return added.IsOk;
     }
 
-    // Keeps its pace while some writes wait for an object that moves. A write that throws stays in the list, and fails the demo at the end.
+    // Starts writes at a fixed rate, even while earlier writes wait for an object that is moving.
+    // A write that throws stays in the list, and fails the demo at the end.
     private static async Task RepeatAsync(Func<int, Task> write, CancellationToken end)
     {
         using var often = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / WritesPerSecond));
@@ -79,7 +80,7 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         await Task.WhenAll(underWay);
     }
 
-    private const int WritesPerSecond = 20;   // of each peer, and of the nodes together
+    private const int WritesPerSecond = 20;   // The rate applies to each peer, and to all cluster nodes together.
     private const int WritesAtOnce = 64;
     private const int MovesAtOnce = 96;
     private const int MoveSecondsMax = 90;

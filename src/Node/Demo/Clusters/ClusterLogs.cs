@@ -4,14 +4,14 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary>The cluster's logs, read from its database: the check does not rely on the nodes that it judges.</summary>
+/// <summary>Checks the cluster's logs for lost writes and forks. It reads the database directly, so that it does not rely on the nodes under test.</summary>
 internal sealed class ClusterLogs
 {
-    /// <summary>Reads every log.</summary>
-    /// <param name="database">The database.</param>
-    /// <param name="ids">The objects.</param>
-    /// <param name="ofPeers">Every entry that a peer wrote. Nodes of the cluster wrote all others, acknowledged or not.</param>
-    /// <param name="ofCluster">Every entry that a node of the cluster acknowledged.</param>
+    /// <summary>Reads and checks the log of every object.</summary>
+    /// <param name="database">The cluster's database.</param>
+    /// <param name="ids">The ids of the objects.</param>
+    /// <param name="ofPeers">Every entry that a peer wrote. All other entries are attributed to the cluster, whether acknowledged or not.</param>
+    /// <param name="ofCluster">Every entry that a cluster node acknowledged.</param>
     public ClusterLogs(IJournal database, IEnumerable<string> ids, IEnumerable<string> ofPeers, IEnumerable<string> ofCluster)
     {
         var peers = ofPeers.Select(entry => ContentHash.Parse(entry)).ToHashSet();
@@ -37,24 +37,24 @@ internal sealed class ClusterLogs
 
     public int LostOfCluster { get; }
 
-    /// <summary>Entries of the cluster that are not based on all that it wrote before.</summary>
+    /// <summary>The number of the cluster's entries whose history lacks an entry that the cluster wrote earlier.</summary>
     public int Forks { get; }
 
-    /// <summary>Entries that the cluster wrote, acknowledged or not.</summary>
+    /// <summary>The number of entries that the cluster wrote, whether acknowledged or not.</summary>
     public int Written { get; }
 
-    /// <summary>Records in quarantine.</summary>
+    /// <summary>The number of records in the journal's quarantine.</summary>
     public int Damaged { get; }
 
-    /// <summary>Checks that the cluster's own entries form one line: each is based on all that the cluster wrote before it.</summary>
+    /// <summary>Checks that the cluster's own entries form a linear history: each entry is based on all entries that the cluster wrote before.</summary>
     /// <remarks>
-    /// Two nodes that both had the object active would write concurrent entries. The order of arrival is a topological order.
-    /// So it is enough that each entry has the cluster's previous one in its history: the rest follows by induction.
+    /// If two nodes had the same object active, they would write concurrent entries. The order of arrival is a topological order.
+    /// So it is enough that each entry has the cluster's previous entry in its history. The rest follows by induction.
     /// </remarks>
-    /// <returns>The number of entries at which the line forks, and how many the cluster wrote.</returns>
+    /// <returns>The number of entries at which the history forks, and the number of entries that the cluster wrote.</returns>
     internal static (int Forks, int Written) Line(IReadOnlyList<Header> log, IReadOnlySet<ContentHash> peers)
     {
-        // Of each entry: how many of the cluster's, counted in arrival order without a gap, are in its history, itself included.
+        // Maps each entry to the position, in arrival order, of the latest cluster entry in its history, including the entry itself.
         var reach = new Dictionary<ContentHash, int>();
         int forks = 0, written = 0;
         foreach (var entry in log)

@@ -3,11 +3,11 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary>State of the cluster, read from <c>hhs cluster status --json</c>.</summary>
-/// <param name="Nodes">All its nodes, by <c>HOST:PORT</c>.</param>
+/// <summary>The state of the cluster, parsed from <c>hhs cluster status --json</c>.</summary>
+/// <param name="Nodes">The cluster's nodes, by <c>HOST:PORT</c>.</param>
 internal sealed record ClusterPicture(IReadOnlyDictionary<string, ClusterPicture.Seen> Nodes)
 {
-    /// <summary>One node. Its numbers are null if it did not tell them.</summary>
+    /// <summary>The status of one node. The counts are null if the node did not report them.</summary>
     public sealed record Seen(string Status, int? Shards, int? Objects);
 
     public static ClusterPicture Of(JsonElement status) => new(status.Items("members").ToDictionary(
@@ -18,6 +18,6 @@ internal sealed record ClusterPicture(IReadOnlyDictionary<string, ClusterPicture
 
     public int Objects => Nodes.Values.Sum(n => n.Objects ?? 0);
 
-    /// <summary>Whether the nodes' numbers of shards differ by one at most.</summary>
+    /// <summary>Whether all nodes have reported their shard counts, and the counts differ by at most one.</summary>
     public bool IsBalanced => Nodes.Values.All(n => n.Shards is not null) && Nodes.Values.Max(n => n.Shards) - Nodes.Values.Min(n => n.Shards) <= 1;
 }

@@ -78,12 +78,15 @@ internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionar
         exitCode = move.Exit?.Code, endedAfterSeconds = move.Exit is null ? (double?)null : Round(move.Exit.Took),
     };
 
-    /// <summary>Objects that left a node. <paramref name="Took"/> has, ascending, each one's time from the signal to a write at another node.</summary>
+    /// <summary>
+    /// The failover of one node's objects. <paramref name="Took"/> has each object's time from the signal until another node acknowledged a
+    /// write, in ascending order.
+    /// </summary>
     public sealed record Move(string What, string Node, TimeSpan[] Took, NodeExit? Exit = null)
     {
         public TimeSpan Median => Took[Took.Length / 2];
     }
 
-    /// <summary>End of a node that was asked to leave.</summary>
+    /// <summary>The exit code, last error output and shutdown time of a node that was asked to leave.</summary>
     public sealed record NodeExit(int Code, string Errors, TimeSpan Took);
 }

@@ -3,16 +3,18 @@ using System.Net.Sockets;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary>Place of a node in the demo's cluster: the same over its lives, so that peers and the others find it again.</summary>
-/// <param name="Folder">Its data folder.</param>
-/// <param name="ClusterPort">For the other nodes.</param>
-/// <param name="PeerPort">For peers.</param>
+/// <summary>
+/// The folder and ports of a node in the cluster demo. They stay the same across restarts, so that peers and other nodes find the node again.
+/// </summary>
+/// <param name="Folder">The node's data folder.</param>
+/// <param name="ClusterPort">The port for the other cluster nodes.</param>
+/// <param name="PeerPort">The port for peers.</param>
 internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
 {
-    /// <summary>Places for so many nodes, on ports of 127.0.0.1 that nobody uses at present.</summary>
+    /// <summary>Chooses a folder and two currently free ports on 127.0.0.1 for each node.</summary>
     public static IReadOnlyList<NodePlace> Choose(string folder, int count)
     {
-        // All at once: a port that is free again may be given a second time.
+        // All ports are bound at the same time, because the system may assign a released port a second time.
         TcpListener[] held = [.. Enumerable.Range(0, 2 * count).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
         foreach (var listener in held) listener.Start();
         int[] ports = [.. held.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
@@ -20,16 +22,16 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
         return [.. Enumerable.Range(0, count).Select(i => new NodePlace(Path.Combine(folder, $"node-{i + 1}"), ports[2 * i], ports[(2 * i) + 1]))];
     }
 
-    /// <summary>Its address in the cluster, as <c>hhs cluster status</c> shows it.</summary>
+    /// <summary>The node's cluster address, as <c>hhs cluster status</c> shows it.</summary>
     public string Node => $"127.0.0.1:{ClusterPort}";
 
-    /// <summary>The node's configuration.</summary>
+    /// <summary>The path of the node's configuration file.</summary>
     public string ConfigFile => Path.Combine(Folder, "hhs.conf");
 
-    /// <summary>Writes a node's configuration: what docs/operations/clusters.md shows, and times that suit a demo.</summary>
-    /// <param name="all">All nodes.</param>
-    /// <param name="connectionString">Of the database.</param>
-    /// <param name="more">The user's own configuration file, which ours goes over; null if there is none.</param>
+    /// <summary>Writes the node's configuration file as in docs/operations/clusters.md, but with shorter timeouts. Returns the file's path.</summary>
+    /// <param name="all">All nodes of the cluster, which become the seed nodes.</param>
+    /// <param name="connectionString">The connection string of the shared database.</param>
+    /// <param name="more">The path of the user's configuration file, whose settings the demo's settings override, or null.</param>
     public string WriteConfig(IReadOnlyList<NodePlace> all, string connectionString, string? more)
     {
         Directory.CreateDirectory(Folder);
@@ -51,7 +53,7 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
         return ConfigFile;
     }
 
-    /// <summary>How the times differ from those that operators get, in words.</summary>
+    /// <summary>A sentence for the demo's output that explains how the demo's timeouts differ from the defaults.</summary>
     public const string TimesInWords =
         "a silent node counts as dead after about 6 s (as shipped: about 13 s), and objects are rebalanced every second (as shipped: every 10 s)";
 

@@ -6,7 +6,9 @@ using Npgsql;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary>A throw-away PostgreSQL server on 127.0.0.1, run by an unprivileged user out of a temporary folder. It flushes like a real one.</summary>
+/// <summary>
+/// A temporary PostgreSQL server on 127.0.0.1, which runs as an unprivileged user in a temporary folder. It flushes to disk like a production server.
+/// </summary>
 /// <remarks>It is part of <c>hhs</c> because <c>hhs demo --scenario cluster</c> needs a database. Tests and benchmarks use it, too.</remarks>
 internal sealed class PostgresServer : IDisposable
 {
@@ -21,7 +23,7 @@ internal sealed class PostgresServer : IDisposable
         _folder = Directory.CreateTempSubdirectory("hhs-postgres-").FullName;
     }
 
-    /// <summary>Why there can be no server on this machine; null if there can.</summary>
+    /// <summary>The reason why no server can run on this machine, or null if a server can run.</summary>
     public static string? Missing => Found.Missing;
 
     private static readonly (string? Missing, string? Programs) Found = (FindMissing(out string? programs), programs);
@@ -30,13 +32,13 @@ internal sealed class PostgresServer : IDisposable
 
     public string ConnectionString => ConnectionStringAt(Port);
 
-    /// <summary>The same server, seen at another port.</summary>
+    /// <summary>Returns the connection string for reaching the server through the given port.</summary>
     public static string ConnectionStringAt(int port) =>
         $"Host=127.0.0.1;Port={port.ToString(CultureInfo.InvariantCulture)};Username=postgres;Database=postgres;Timeout=30"
-        + ";SSL Mode=Disable;GSS Encryption Mode=Disable";   // it has neither, whatever PGSSLMODE asks of real servers
+        + ";SSL Mode=Disable;GSS Encryption Mode=Disable";   // This server supports neither, whatever PGSSLMODE requires of other servers.
 
-    /// <summary>Makes a new database cluster and starts it.</summary>
-    /// <exception cref="InvalidOperationException">It did not start; the message has what it said.</exception>
+    /// <summary>Creates a new data directory with <c>initdb</c>, and starts a server on it.</summary>
+    /// <exception cref="InvalidOperationException">The server did not start. The message contains its log, or names the missing prerequisite.</exception>
     public static PostgresServer Start()
     {
         if (Missing is not null) throw new InvalidOperationException(Missing);
@@ -57,7 +59,7 @@ internal sealed class PostgresServer : IDisposable
 
     private string Data => Path.Combine(_folder, "data");
 
-    /// <summary>Starts the server on its data again, at the same port if it had one.</summary>
+    /// <summary>Starts the server on its existing data. It tries the previous port first, if there is one.</summary>
     public void Resume()
     {
         for (int attempt = 0; attempt < 5; attempt++)
@@ -84,13 +86,13 @@ internal sealed class PostgresServer : IDisposable
             }
             catch (NpgsqlException)
             {
-                _server.WaitForExit(TimeSpan.FromMilliseconds(20));   // or it has given up
+                _server.WaitForExit(TimeSpan.FromMilliseconds(20));   // Pause before the next attempt, but stop waiting if the server exits.
             }
         }
         return false;
     }
 
-    /// <summary>SIGKILL to the server and every process of it, as if the power had gone.</summary>
+    /// <summary>Sends SIGKILL to the server and all its child processes, to simulate a crash.</summary>
     public void Kill()
     {
         if (_server is null) return;
@@ -108,20 +110,20 @@ internal sealed class PostgresServer : IDisposable
         {
             try
             {
-                // pid (name) state parent ...
+                // The file's format is: pid (name) state parent ...
                 string stat = File.ReadAllText(Path.Combine(folder, "stat"));
                 if (int.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[1], CultureInfo.InvariantCulture) != parent) continue;
                 children.Add(Process.GetProcessById(int.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture)));
             }
             catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
             {
-                // No process, or one that ended this moment.
+                // The folder is not a process, or the process has just ended.
             }
         }
         return children;
     }
 
-    /// <summary>Runs SQL behind the journal's back; gives the first value.</summary>
+    /// <summary>Runs SQL directly on the database, bypassing the journal. Returns the first value of the result.</summary>
     public object? Sql(string sql)
     {
         using var connection = new NpgsqlConnection(ConnectionString + ";Pooling=false");
@@ -144,7 +146,7 @@ internal sealed class PostgresServer : IDisposable
         process.WaitForExit();
     }
 
-    // The shell only joins the outputs into a file, and gives its process over to the program.
+    // The shell only redirects both outputs to the log file, and then replaces itself with the program by exec.
     private Process Launch(string program, params string[] arguments)
     {
         string[] unprivileged = _user is null ? [] : ["setpriv", $"--reuid={_user}", $"--regid={_user}", "--clear-groups"];
@@ -162,7 +164,7 @@ internal sealed class PostgresServer : IDisposable
 
     private static string? FindMissing(out string? programs)
     {
-        // Debian has its programs outside of PATH, a folder for each version.
+        // Debian installs the server's programs outside of PATH, in one folder for each version.
         programs = new[] { "/usr/lib/postgresql", "/usr/local/pgsql" }.Where(Directory.Exists)
             .SelectMany(folder => Directory.GetDirectories(folder).Select(version => Path.Combine(version, "bin")).Append(Path.Combine(folder, "bin")))
             .Order(StringComparer.Ordinal).Reverse().Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))

@@ -6,29 +6,31 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>The cards of the archive demo, and the two orders that write and compare them in bulk.</summary>
-/// <param name="count">Cards in the archive.</param>
+/// <summary>The generated data of the archive demo, and the two bulk operations that write and compare it.</summary>
+/// <param name="count">The number of cards in the archive.</param>
 internal sealed class ArchiveCards(int count)
 {
     private sealed record Card(string Title, string Place);
 
-    /// <summary>The keys of the year that the phone takes.</summary>
+    /// <summary>The keys of the cards from the year that the phone syncs.</summary>
     public string[] OfYear { get; } = [.. Enumerable.Range(0, count).Where(card => card % Years == Year - FirstYear).Select(KeyOf)];
 
-    /// <summary>The cards that the phone changes.</summary>
+    /// <summary>The keys of the cards that the phone changes.</summary>
     public string[] OfPhone => [.. OfYear.Take(EditedMax)];
 
-    /// <summary>The cards that the archive changes: half of them are the phone's.</summary>
+    /// <summary>The keys of the cards that the archive changes. They overlap with half of the phone's changes.</summary>
     public string[] OfArchive => [.. OfYear.Skip(OfPhone.Length / 2).Take(EditedMax)];
 
     public static string AddedBy(string node) => $"{Year}-by-the-{node}";
 
-    /// <summary>Writes each card as an entry of its own, for a long history. <c>hhs import</c> puts many rows into one entry.</summary>
+    /// <summary>
+    /// Writes each card as a separate entry, to create a long history. <c>hhs import</c> is not used, because it puts many rows into one entry.
+    /// </summary>
     public static async Task FillAsync(HhsNode node, int count, CancellationToken cancel)
     {
         var cards = (ReplicatedMap<Card>)await node.MapAsync<Card>(Name, cancel: cancel);
         var record = (await cards.RecordAsync(cancel)).Object;
-        var underWay = new Queue<Task>();   // while the disk has one batch, the next is checked
+        var underWay = new Queue<Task>();   // The next batch is validated while the previous batch is written to disk.
         foreach (int[] batch in Enumerable.Range(0, count).Chunk(BatchCards))
         {
             if (underWay.Count == BatchesUnderWayMax) await underWay.Dequeue().WaitAsync(cancel);
@@ -37,7 +39,10 @@ internal sealed class ArchiveCards(int count)
         await Task.WhenAll(underWay);
     }
 
-    /// <summary>Hashes the cards of the year, and those that only the phone wrote. <c>hhs show</c> and <c>hhs query</c> would read the whole million.</summary>
+    /// <summary>
+    /// Hashes the cards of the synced year, and separately the cards that only the phone wrote.
+    /// <c>hhs show</c> and <c>hhs query</c> are not used, because they would read all cards.
+    /// </summary>
     public static async Task<JsonObject> ReadAsync(ObjectHandle archive, int count)
     {
         var cards = new ArchiveCards(count);
@@ -49,12 +54,13 @@ internal sealed class ArchiveCards(int count)
     private static string Hash(IEnumerable<StoredItem> items) =>
         CanonicalJson.Hash(Literal.Map.FromPairs([.. items.Select(item => KeyValuePair.Create(item.Key, (Literal)item.Properties))])).ToString();
 
-    // The year and the number in that year. The years take turns.
+    // A key consists of the year and a number within that year. Consecutive cards cycle through the years.
     private static string KeyOf(int card) => string.Create(CultureInfo.InvariantCulture, $"{FirstYear + (card % Years)}-{card / Years:d6}");
 
     private static Card CardOf(int card)
     {
-        uint chance = unchecked((uint)card * 2654435761u) >> 8;   // as varied as people's words, and the same each time
+        // A deterministic pseudo-random value gives varied texts that are the same in each run.
+        uint chance = unchecked((uint)card * 2654435761u) >> 8;
         return new($"{Pick(Hows)} {Pick(Whats)} {Pick(Wheres)}, no. {chance % 100_000}", $"box {card % 977}, {Pick(Whats)}");
 
         string Pick(string[] words)

@@ -7,21 +7,23 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>Outcome of a command that ran with <c>--json</c>.</summary>
-/// <param name="Command">The node and the command, for a message.</param>
-/// <param name="Code">The exit code; null if the node gave none.</param>
-/// <param name="Lines">The output.</param>
-/// <param name="Errors">The standard error.</param>
+/// <summary>The result of a command that a demo ran with <c>--json</c>.</summary>
+/// <param name="Command">The node's name and the command line, for error messages.</param>
+/// <param name="Code">The exit code, or null if the node returned none.</param>
+/// <param name="Lines">The parsed lines of standard output.</param>
+/// <param name="Errors">The text of standard error.</param>
 internal sealed record CommandReply(string Command, int? Code, IReadOnlyList<JsonElement> Lines, string Errors)
 {
     public bool IsOk => Code == ExitCode.Ok;
 
     public JsonElement Last => Lines[^1];
 
-    /// <summary>The reason why the object's rules refused it; null if they did not. Warnings come before it.</summary>
+    /// <summary>
+    /// The reason why the object's rules refused the command, or null if they did not. It is the last line of standard error, after any warnings.
+    /// </summary>
     public string? Refusal => Code == ExitCode.Refused ? JsonElement.Parse(Errors.TrimEnd().Split('\n')[^1]).Text("error") : null;
 
-    /// <summary>Ends the demo if the command has failed.</summary>
+    /// <summary>Returns this reply if the command succeeded. Otherwise it throws, which fails the demo.</summary>
     public CommandReply Required() => IsOk ? this : throw DemoTeam.Failed($"{Command}: {Errors.TrimEnd()}");
 }
 
@@ -34,8 +36,8 @@ internal static partial class TypedLine
     private static partial Regex Word();
 }
 
-/// <summary>Reader of a command's output, which arrives in pieces of any length.</summary>
-/// <param name="heard">Gets each line, of which only the last is kept then; null keeps all.</param>
+/// <summary>Parses a command's output into JSON lines. The output may arrive in chunks of any length.</summary>
+/// <param name="heard">A callback for each line. With a callback only the last line is retained; with null, all lines are.</param>
 internal sealed class JsonLines(Action<JsonElement>? heard) : TextWriter
 {
     private readonly StringBuilder _line = new();
@@ -58,7 +60,7 @@ internal sealed class JsonLines(Action<JsonElement>? heard) : TextWriter
     }
 }
 
-/// <summary>Fields of a line that a command has printed.</summary>
+/// <summary>Extension methods that read the fields of a command's JSON output.</summary>
 internal static class JsonFields
 {
     public static string Text(this JsonElement line, string name) => line.GetProperty(name).GetString()!;
@@ -69,7 +71,7 @@ internal static class JsonFields
 
     public static string[] Texts(this JsonElement line, string name) => [.. line.Items(name).Select(item => item.GetString()!)];
 
-    /// <summary>Hash of the heads in a line of <c>hhs show</c>.</summary>
+    /// <summary>Returns the hash of the heads in the JSON output of <c>hhs show</c>.</summary>
     public static string FrontierHash(this JsonElement shown) =>
         CanonicalJson.Hash(Position.Of([.. shown.Texts("frontier").Select(head => ContentHash.Parse(head))]).ToLiteral()).ToString();
 }

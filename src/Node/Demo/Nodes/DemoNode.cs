@@ -7,12 +7,14 @@ using Hhs.Node.Control;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>A node of a demo over all its restarts, and the command lines that are typed for it.</summary>
-/// <remarks>A line goes to the running node over its control socket, as with <c>hhs --data FOLDER --json LINE</c>. That saves a process for each.</remarks>
-/// <param name="name">Its name on the screen.</param>
-/// <param name="folder">Its data folder.</param>
-/// <param name="start">The command that runs it, such as <see cref="Serve"/>.</param>
-/// <param name="cancel">Ends every wait for it.</param>
+/// <summary>A node of a demo. It starts, kills and restarts the node's process, and runs commands on the node.</summary>
+/// <remarks>
+/// Commands are sent over the node's control socket, as with <c>hhs --data FOLDER --json LINE</c>. This avoids starting a process for each command.
+/// </remarks>
+/// <param name="name">The node's name in the demo's output.</param>
+/// <param name="folder">The node's data folder.</param>
+/// <param name="start">The command line that starts the node, such as <see cref="Serve"/>.</param>
+/// <param name="cancel">Cancels every wait for the node.</param>
 internal sealed class DemoNode(string name, string folder, string start, CancellationToken cancel) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, bool> _acknowledged = [];
@@ -27,40 +29,40 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
 
     public CancellationToken Cancel => cancel;
 
-    /// <summary>Shows its commands.</summary>
+    /// <summary>The screen that echoes the node's commands, or null for no output.</summary>
     public DemoScreen? Screen { get; init; }
 
-    /// <summary>The words that start <c>hhs</c>.</summary>
+    /// <summary>The executable and the leading arguments that start <c>hhs</c>.</summary>
     public IReadOnlyList<string> Launcher { get; init; } = NodeProcess.OwnProgram;
 
     public string? ConfigFile { get; set; }
 
-    /// <summary>Whether it works hard for long.</summary>
+    /// <summary>Whether the node has a long, heavy workload. If false, its process delays tiered compilation to save processor time.</summary>
     public bool IsLong { get; set; }
 
-    /// <summary>The name of the object that <see cref="State"/> follows.</summary>
+    /// <summary>The name of the object whose state <see cref="State"/> tracks, or null for no tracking.</summary>
     public string? Watched { get; set; }
 
     public ObjectState State { get; private set; } = new(0, 0, "");
 
-    /// <summary>Whether it takes commands.</summary>
+    /// <summary>Whether the node's process is running and accepts commands.</summary>
     public bool IsRunning { get; private set; }
 
-    /// <summary>Its address since the last start.</summary>
+    /// <summary>The node's peer address since its last start.</summary>
     public string Address { get; private set; } = "";
 
     public string KeyId => Address[..ContentHash.TextLength];
 
-    /// <summary>Its public key, as <c>hhs id</c> shows it.</summary>
+    /// <summary>The node's public key, as <c>hhs id</c> shows it.</summary>
     public string PublicKey => IdentityFile.PublicKeyOf(Path.Combine(folder, IdentityFile.Name))!.ToBase64();
 
-    /// <summary>The entries that <see cref="TryWriteAsync"/> has reported as stored.</summary>
+    /// <summary>The hashes of the entries that the node has acknowledged to <see cref="TryWriteAsync"/>.</summary>
     public ICollection<string> Acknowledged => _acknowledged.Keys;
 
     public int AcknowledgedCount => _acknowledged.Count;
 
-    /// <summary>Starts a process on its store; answers when that listens.</summary>
-    /// <param name="options">More options of its command, for this time.</param>
+    /// <summary>Starts a process on the node's store, and waits until the process listens.</summary>
+    /// <param name="options">Additional command-line options for this start only.</param>
     public async Task StartAsync(string options = "")
     {
         string command = $"{start} {options}".TrimEnd();
@@ -84,7 +86,7 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
         (_sentBefore, _sentNow, State) = (_sentBefore + _sentNow, 0, State with { Peers = 0 });
     }
 
-    /// <summary>Asks the process to end, with SIGTERM; answers its exit code and last errors.</summary>
+    /// <summary>Stops the process gracefully with SIGTERM. Returns its exit code and the last lines of its standard error.</summary>
     public async Task<(int Code, string Errors)> TerminateAsync()
     {
         IsRunning = false;
@@ -94,37 +96,39 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
         return ended;
     }
 
-    /// <summary>Shows and runs a command that may fail.</summary>
-    /// <param name="command">The line after <c>hhs</c>. Single quotes keep words together.</param>
-    /// <param name="input">Its standard input.</param>
-    /// <param name="heard">Gets each line of output at once. The reply then keeps only the last.</param>
-    /// <param name="patience">Time after which it gets a Ctrl-C.</param>
+    /// <summary>Echoes and runs a command that may fail.</summary>
+    /// <param name="command">The command line after <c>hhs</c>. Single quotes keep words together.</param>
+    /// <param name="input">The command's standard input.</param>
+    /// <param name="heard">A callback for each line of output as it arrives. With a callback, the reply has only the last line.</param>
+    /// <param name="patience">The time after which the command is cancelled, as with Ctrl-C. Null means no limit.</param>
     public Task<CommandReply> TryAsync(string command, string? input = null, Action<JsonElement>? heard = null, TimeSpan? patience = null)
     {
         Screen?.Typed(name, input is null ? $"hhs {command}" : $"hhs {command} < input.txt");
         return RunAsync(command, input, heard, patience);
     }
 
-    /// <summary>Shows and runs a command that must succeed.</summary>
+    /// <summary>Echoes and runs a command that must succeed.</summary>
     public async Task<CommandReply> DoAsync(string command, string? input = null) => (await TryAsync(command, input)).Required();
 
-    /// <summary>The same for a command whose paths are meant in the node's folder.</summary>
+    /// <summary>Echoes and runs a command that must succeed, and resolves its relative paths against the node's folder.</summary>
     public async Task<CommandReply> DoInFolderAsync(string command)
     {
         Screen?.Typed(name, $"hhs {command}");
         return (await RunAsync(command, more: [Caller.In(folder)])).Required();
     }
 
-    /// <summary>Runs a command that must succeed, without showing it: one that is repeated until something has happened.</summary>
+    /// <summary>Runs a command that must succeed, without echoing it. Use this for polling.</summary>
     public async Task<CommandReply> LookAsync(string command) => (await RunAsync(command)).Required();
 
-    /// <summary>Shows and runs a command that writes. Each entry counts as acknowledged once it is printed, also if the node is killed then.</summary>
+    /// <summary>
+    /// Echoes and runs a write command that may fail. Each entry counts as acknowledged once it is printed, even if the node is killed afterwards.
+    /// </summary>
     public Task<CommandReply> TryWriteAsync(string command, string? input = null) => TryAsync(command, input, line => _acknowledged[line.Text("entry")] = true);
 
-    /// <summary>The same where it must succeed; answers the last entry.</summary>
+    /// <summary>Echoes and runs a write command that must succeed. Returns the hash of the last entry.</summary>
     public async Task<string> WriteAsync(string command, string? input = null) => (await TryWriteAsync(command, input)).Required().Last.Text("entry");
 
-    /// <summary>Shows and starts a command that runs until the node ends.</summary>
+    /// <summary>Echoes and starts a background command that runs until the node ends.</summary>
     public void Begin(string command)
     {
         Screen?.Typed(name, $"hhs {command} &");
@@ -142,14 +146,16 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
         _blocked.Clear();
     }
 
-    /// <summary>Bytes that it has sent to peers. A process that was killed counts with what it had sent when it was last asked.</summary>
+    /// <summary>
+    /// Returns the bytes that the node has sent to peers, over all its restarts. For a killed process, the last value read before the kill counts.
+    /// </summary>
     public async Task<long> BytesSentAsync()
     {
         if (IsRunning) _sentNow = (await LookAsync($"{DemoOrders.Name} bytes")).Last.GetProperty("sent").GetInt64();
         return _sentBefore + _sentNow;
     }
 
-    /// <summary>Runs a command as <see cref="TryAsync"/> does, without showing it.</summary>
+    /// <summary>Runs a command like <see cref="TryAsync"/>, but without echoing it.</summary>
     public async Task<CommandReply> RunAsync(
         string command, string? input = null, Action<JsonElement>? heard = null, TimeSpan? patience = null, string[]? more = null)
     {
@@ -178,10 +184,10 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     public const string Serve = "serve --listen ws://127.0.0.1:0";
 }
 
-/// <summary>State of a node's watched object.</summary>
-/// <param name="Entries">Entries that are stored.</param>
-/// <param name="Peers">Peers that are connected.</param>
-/// <param name="Frontier">Hash of the heads: equal where the logs are equal.</param>
+/// <summary>The state of the object that a demo node watches.</summary>
+/// <param name="Entries">The number of stored entries.</param>
+/// <param name="Peers">The number of connected peers.</param>
+/// <param name="Frontier">The hash of the heads. It is equal on nodes whose logs are equal.</param>
 internal sealed record ObjectState(int Entries, int Peers, string Frontier)
 {
     public static ObjectState Of(JsonElement line) => new(line.Number("entries"), line.Number("peers"), line.FrontierHash());

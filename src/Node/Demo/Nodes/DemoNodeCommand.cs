@@ -3,8 +3,8 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary><c>hhs demo-node -- serve ...</c>, hidden: runs a command such as <c>serve</c> or <c>tracker</c> for a demo.</summary>
-/// <remarks>It adds two things. The process ends with its standard input, so a killed demo leaves none behind. And it counts the bytes sent.</remarks>
+/// <summary>The hidden command <c>hhs demo-node -- serve ...</c>, which runs a command such as <c>serve</c> or <c>tracker</c> for a demo.</summary>
+/// <remarks>The process exits when its standard input closes, so a killed demo leaves no processes behind. It also counts the bytes sent to peers.</remarks>
 internal static class DemoNodeCommand
 {
     private static long _bytesSent;
@@ -14,7 +14,7 @@ internal static class DemoNodeCommand
 
     public static long BytesSent => Interlocked.Read(ref _bytesSent);
 
-    /// <summary>Makes the command.</summary>
+    /// <summary>Builds the command.</summary>
     /// <param name="execute">Runs a command line of <c>hhs</c>.</param>
     public static Command Make(Func<string[], CancellationToken, Task<int>> execute)
     {

@@ -12,7 +12,7 @@ using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary><c>hhs demo-order WORD ...</c>, hidden: the few things that demos need and that no command does. Each says why.</summary>
+/// <summary>The hidden command <c>hhs demo-order WORD ...</c>, for the few operations that demos need and no regular command offers.</summary>
 internal static class DemoOrders
 {
     public static Command Make()
@@ -27,7 +27,7 @@ internal static class DemoOrders
             {
                 case ["watch", var name]: await WatchAsync(io, name, cancel); break;
                 case ["trace"]: await TraceAsync(io, cancel); break;
-                case ["bytes"]: Tell(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // 'hhs top' shows rates, and no sum
+                case ["bytes"]: Tell(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // 'hhs top' shows only rates, not a total.
                 case ["settled", var name]: await TellSettledAsync(io, await OpenAsync(io.Node, name)); break;
                 case ["fill", var count]: await ArchiveCards.FillAsync(io.Node, Number(count), cancel); break;
                 case ["cards", var count]: Tell(io, await ArchiveCards.ReadAsync(await OpenAsync(io.Node, ArchiveCards.Name), Number(count))); break;
@@ -38,7 +38,7 @@ internal static class DemoOrders
         return command;
     }
 
-    // Tells each new state of an object. The status line of 'hhs serve' comes too seldom to kill a node in the middle of a sync.
+    // Prints each new state of an object. The status line of 'hhs serve' is too infrequent for killing a node in the middle of a sync.
     private static async Task WatchAsync(CommandIo io, string name, CancellationToken cancel)
     {
         while (new ObjectNames(io.Node.Journal).Find(name) is null) await Task.Delay(IdlePauseMs, cancel);
@@ -55,7 +55,7 @@ internal static class DemoOrders
         }
     }
 
-    // Tells which peer supplies which entry: a log does not keep that. The first line says that it listens.
+    // Prints which peer delivers each entry, because the log does not record that. The first, empty line signals that the trace is active.
     private static async Task TraceAsync(CommandIo io, CancellationToken cancel)
     {
         var listener = io.Node.System.ActorOf(Props.Create(() => new Arrivals(io)));
@@ -65,7 +65,7 @@ internal static class DemoOrders
         await Task.Delay(Timeout.InfiniteTimeSpan, cancel);
     }
 
-    // Tells what 'hhs explain' does, for all entries in their total order. 'hhs log' has only the order of arrival.
+    // Prints the output of 'hhs explain' for all entries, in their total order. 'hhs log' has only the order of arrival.
     private static async Task TellSettledAsync(CommandIo io, ObjectHandle handle)
     {
         var text = new ExplanationText(await (await SpaceCommand.OpenAsync(handle)).MembersAsync());

@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>Output of a demo while it runs: its steps, progress, and with <c>--verbose</c> the commands. Silent with <c>--json</c>.</summary>
+/// <summary>Prints the steps and progress of a running demo, and with <c>--verbose</c> its commands. It prints nothing with <c>--json</c>.</summary>
 internal sealed partial class DemoScreen(Report report, bool isVerbose)
 {
     private readonly Dictionary<string, int> _typedInStep = [];
@@ -14,14 +14,16 @@ internal sealed partial class DemoScreen(Report report, bool isVerbose)
 
     public Stopwatch Clock { get; } = Stopwatch.StartNew();
 
-    /// <summary>Begins a step, or tells what came of one.</summary>
+    /// <summary>Prints a sentence that announces a step or its outcome, with the elapsed time.</summary>
     public void Say(string sentence)
     {
         lock (_typedInStep) _typedInStep.Clear();
         Write($"{Seconds(Clock.Elapsed),8}  {sentence}");
     }
 
-    /// <summary>Shows a command as it is run, with long ids and keys cut short. A step can have thousands: it shows the first few of each kind.</summary>
+    /// <summary>
+    /// Echoes a command, with long ids and keys shortened. A step can run thousands of commands, so only the first few of each kind are shown.
+    /// </summary>
     public void Typed(string node, string line)
     {
         if (report.Json || !isVerbose) return;
@@ -34,7 +36,7 @@ internal sealed partial class DemoScreen(Report report, bool isVerbose)
         }
     }
 
-    /// <summary>Shows progress until a task ends: a live table in a terminal, elsewhere a line now and then with <c>--verbose</c>.</summary>
+    /// <summary>Shows progress until a task ends. A terminal gets a live table. Other outputs get a periodic line, and only with <c>--verbose</c>.</summary>
     public async Task ShowUntilAsync(Task done, string[] columns, Func<IEnumerable<string[]>> rows, int lineEverySeconds)
     {
         string last = "";

@@ -4,12 +4,14 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>Folder, nodes, phases and result of a demo. At its end the nodes are killed and the folder is deleted, except with <c>--keep</c>.</summary>
+/// <summary>
+/// Owns the temporary folder, nodes, phases and result of a demo. Disposing kills the nodes, and deletes the folder except with <c>--keep</c>.
+/// </summary>
 /// <param name="report">The output.</param>
-/// <param name="configFile">The full path of the user's configuration; null if there is none.</param>
-/// <param name="keep">Whether the folder stays.</param>
-/// <param name="isVerbose">Whether commands and the times of the phases are shown.</param>
-/// <param name="cancel">Ctrl-C.</param>
+/// <param name="configFile">The full path of the user's configuration file, or null.</param>
+/// <param name="keep">Whether to keep the folder after the demo.</param>
+/// <param name="isVerbose">Whether to show the commands and the duration of each phase.</param>
+/// <param name="cancel">Is cancelled by Ctrl-C.</param>
 internal sealed class DemoStage(Report report, string? configFile, bool keep, bool isVerbose, CancellationToken cancel) : IAsyncDisposable
 {
     private readonly List<DemoNode> _nodes = [];
@@ -23,13 +25,13 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
 
     public CancellationToken Cancel => cancel;
 
-    /// <summary>The nodes whose bytes count for each phase; null if bytes are not counted.</summary>
+    /// <summary>The nodes whose sent bytes are summed for each phase, or null if bytes are not counted.</summary>
     public IReadOnlyList<DemoNode>? Metered { get; set; }
 
-    /// <summary>The phases that are over.</summary>
+    /// <summary>The completed phases.</summary>
     public IReadOnlyList<DemoPhase> Phases => _phases;
 
-    /// <summary>Adds a node, which is not started yet.</summary>
+    /// <summary>Adds a node without starting it.</summary>
     public DemoNode Add(string name, string start = DemoNode.Serve)
     {
         string folder = Path.Combine(Folder, name.Replace("'", "", StringComparison.Ordinal).Replace(' ', '-'));
@@ -39,7 +41,7 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
 
     public void Say(string sentence) => Screen.Say(sentence);
 
-    /// <summary>Runs a step whose time is part of the result.</summary>
+    /// <summary>Announces and runs a phase of the demo, and records its duration for the result.</summary>
     public async Task PhaseAsync(string name, string sentence, Func<Task> run)
     {
         Say(sentence);
@@ -57,7 +59,7 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
         report.Table(columns, [.. rows]);
     }
 
-    /// <summary>Prints the table of the phases, with <c>--verbose</c>.</summary>
+    /// <summary>Prints the table of the phases if <c>--verbose</c> is set.</summary>
     public void ShowPhases()
     {
         if (!isVerbose) return;
@@ -66,11 +68,11 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
         else Table(["phase", "time", "sent by all nodes"], all.Select(p => (string[])[p.Name, DemoScreen.Seconds(p.Seconds), DemoScreen.Bytes(p.Bytes ?? 0)]));
     }
 
-    /// <summary>Prints the result; answers the exit code.</summary>
+    /// <summary>Prints the result of the demo, and returns the exit code.</summary>
     /// <param name="isGood">Whether all checks have passed.</param>
-    /// <param name="verdict">The same in words.</param>
-    /// <param name="figures">Its properties are the scenario's own fields in JSON.</param>
-    /// <param name="remarks">Lines for people, above the verdict.</param>
+    /// <param name="verdict">The outcome as a sentence.</param>
+    /// <param name="figures">An object whose properties become the scenario's own fields in the JSON output.</param>
+    /// <param name="remarks">Lines that the text output has above the verdict.</param>
     public int End(bool isGood, string verdict, object figures, params IEnumerable<string> remarks)
     {
         string[] kept = keep ? [$"The nodes' folders are in {Folder}"] : [];
@@ -88,7 +90,7 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
         return isGood ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    /// <summary>A time as JSON has it.</summary>
+    /// <summary>Converts a duration to seconds with three decimals, for the JSON output.</summary>
     public static double Round(TimeSpan time) => Math.Round(time.TotalSeconds, 3);
 
     public Task KillAllAsync() => _nodes.EachAsync(node => node.DisposeAsync().AsTask());
@@ -99,7 +101,7 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
         if (!keep || _nodes.Count == 0) Directory.Delete(Folder, recursive: true);
     }
 
-    // The user's configuration may name real peers or a real cluster, and a demo must not reach those.
+    // Wraps the user's configuration and clears its peers, trackers and cluster, because a demo must not contact real nodes.
     private string WriteConfig()
     {
         string file = Path.Combine(Folder, "demo.conf");
@@ -111,5 +113,5 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
     }
 }
 
-/// <summary>A phase of a demo, with its time and the bytes that all nodes sent in it.</summary>
+/// <summary>A phase of a demo, with its duration and the bytes that all nodes sent during the phase.</summary>
 internal sealed record DemoPhase(string Name, double Seconds, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Bytes);

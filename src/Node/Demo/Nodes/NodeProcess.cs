@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>One process of <c>hhs</c> that a demo has started.</summary>
+/// <summary>A child process of <c>hhs</c> that a demo has started.</summary>
 internal sealed class NodeProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -11,38 +11,38 @@ internal sealed class NodeProcess : IAsyncDisposable
     private readonly ConcurrentQueue<string> _errors = [];
     private readonly Task _reading;
 
-    /// <summary>Starts it.</summary>
+    /// <summary>Starts the process.</summary>
     /// <param name="words">The program and its arguments.</param>
-    /// <param name="logFile">Gets its standard error.</param>
-    /// <param name="isLong">Whether it works hard for long, so that optimizing its code soon pays.</param>
+    /// <param name="logFile">The file to which the process's standard error is appended.</param>
+    /// <param name="isLong">Whether the process has a long, heavy workload, so that early JIT optimization pays off.</param>
     public NodeProcess(IReadOnlyList<string> words, string logFile, bool isLong)
     {
         var start = new ProcessStartInfo(words[0], words.Skip(1)) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
         if (!isLong)
         {
-            start.Environment["DOTNET_TC_CallCountThreshold"] = "200";   // hexadecimal: methods are compiled a second time after 512 calls
+            start.Environment["DOTNET_TC_CallCountThreshold"] = "200";   // The value is hexadecimal: methods are recompiled after 512 calls.
             start.Environment["DOTNET_TC_CallCountingDelayMs"] = "1000";
         }
-        start.Environment["DOTNET_EnableDiagnostics"] = "0";   // a killed process would leave the debugger's pipes in the temporary folder
-        start.Environment["HHS_LAN"] = "off";   // a demo stays on this machine
+        start.Environment["DOTNET_EnableDiagnostics"] = "0";   // Otherwise a killed process would leave the debugger's pipes in the temporary folder.
+        start.Environment["HHS_LAN"] = "off";   // A demo must not contact other machines on the local network.
         _process = Process.Start(start)!;
         _reading = ReadOutputAsync(ReadErrorsAsync(logFile));
     }
 
-    /// <summary>The words that start the program of this process.</summary>
+    /// <summary>The executable and the leading arguments that start another instance of this program.</summary>
     public static IReadOnlyList<string> OwnProgram => Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet"
         ? [Environment.ProcessPath!, typeof(NodeProcess).Assembly.Location]
         : [Environment.ProcessPath!];
 
     public int Id => _process.Id;
 
-    /// <summary>The first line of its output; null if it ends without one.</summary>
+    /// <summary>The first line of the process's standard output, or null if the process ends without output.</summary>
     public Task<string?> FirstLine => _firstLine.Task;
 
-    /// <summary>The last lines of its standard error.</summary>
+    /// <summary>The last lines of the process's standard error.</summary>
     public string Errors => string.Join(" ", _errors);
 
-    /// <summary>Sends SIGTERM, and answers the exit code.</summary>
+    /// <summary>Sends SIGTERM, waits for the process to end, and returns its exit code.</summary>
     public async Task<int> TerminateAsync()
     {
         using var kill = Process.Start("kill", ["-TERM", $"{Id}"]);
@@ -50,7 +50,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Ends it with SIGKILL, as a power cut would.</summary>
+    /// <summary>Ends the process with SIGKILL, to simulate a crash.</summary>
     public async ValueTask DisposeAsync()
     {
         _process.Kill();
