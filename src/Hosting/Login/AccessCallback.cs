@@ -26,7 +26,7 @@ internal sealed class AccessCallback
         using var patience = new CancellationTokenSource(_options.CallbackTimeout);
         var (cancel, timeout) = (patience.Token, _options.CallbackTimeout);
         var access = await Task.Run(() => CallAsync(user, name, cancel), cancel).WaitAsync(timeout, CancellationToken.None).ConfigureAwait(false);
-        return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is no Access");
+        return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is not a valid Access value");
     }
 
     private async Task<Access> CallAsync(ClaimsPrincipal user, string name, CancellationToken cancel)

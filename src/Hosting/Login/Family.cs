@@ -21,7 +21,7 @@ internal class Family<TCollection>(string family, HostedNode host, Func<string, 
     private string NameOf(string key)
     {
         string name = $"{family}/{key}";
-        string? why = key is "" || Accents.Composed(name) != name ? $"'{Reject.Excerpt(key)}' cannot be a key: it is empty, or not in normal form" : null;
+        string? why = key is "" || Accents.Composed(name) != name ? $"'{Reject.Excerpt(key)}' cannot be a key: it is empty, or not in Unicode NFC" : null;
         return (LocalNames.WhyNot(name) ?? why) is { } refusal ? throw new HhsException(new(RejectCode.InvalidOperation, refusal)) : name;
     }
 }

@@ -115,7 +115,7 @@ internal sealed partial class LoginSocket(
         {
             if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
             if (!LoginMessage.TryRead(bytes, out var message))
-                throw new FrameFaultException(RejectCode.Malformed, "no login message");
+                throw new FrameFaultException(RejectCode.Malformed, "the frame is not a valid login message");
             if (message is LoginMessage.Open open) _ = InTurnAsync(open.Name, () => OpenAsync(open, unless: null));
             else if (message is LoginMessage.Ended) _ = InTurnAsync("", SignOutAsync);
             else throw new FrameFaultException(RejectCode.UnexpectedMessage, "only a server sends this login message");
@@ -142,7 +142,7 @@ internal sealed partial class LoginSocket(
     {
         string name = open.Name;
         bool isOverLimit = !_opened.ContainsKey(name) && _opened.Count >= users.Options.NamesMax;
-        if (isOverLimit) throw HhsException.Invalid($"{users.Options.NamesMax} collections are open, the most");
+        if (isOverLimit) throw HhsException.Invalid($"this device has reached the limit of {users.Options.NamesMax} open collections");
         bool lacksProof = unless is null && !open.IsProvedFor(_key!.KeyId);
         if (lacksProof) throw HhsException.Invalid("the writer's key is not proved");
 

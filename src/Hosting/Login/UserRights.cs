@@ -71,7 +71,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         var known = await node.Objects.IdOfAsync(name).ConfigureAwait(false);
         if (served.Find(name) is not { } type || (known is null && access == Access.None)) return none;
         if (known is null && !_records.TryCountCreated(user, options.NamesMax))
-            throw HhsException.Invalid($"you have created {options.NamesMax} collections, the most");
+            throw HhsException.Invalid($"you have created {options.NamesMax} collections, which is the limit");
         var id = known ?? (await served.OpenAsync(name, type.Create, false, default).ConfigureAwait(false)).Now.Object.Id;
         var permissions = await PermissionsAsync(id, name).ConfigureAwait(false);
         if (permissions is not null && await IsRetiredAsync(permissions, writer.KeyId).ConfigureAwait(false))

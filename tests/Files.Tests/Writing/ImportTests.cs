@@ -65,7 +65,7 @@ public sealed class ImportTests : Scratch
         var customers = await Node.MapAsync<Customer>("customers");
         var report = await customers.ImportAsync(Write("a.csv", "id;phone;balance;is member;since\nann;123456;1.234,5;1;31.12.2020\nbob;030 12;0,10;0;\ncid;;much;0;\ndan;1;;WAHR;soon\neve;;-3;;\n"));
         Assert.Equal([4, 5], report.Problems.Select(p => p.Line));
-        Assert.Equal("a value cannot be read as Customer: Balance: 'much' is no Decimal", report.Problems[0].Why);
+        Assert.Equal("a value cannot be read as Customer: Balance: 'much' is not a valid Decimal", report.Problems[0].Why);
         Assert.Equal(new Customer("123456", 1234.5m, true, new(2020, 12, 31)), await customers.GetAsync("ann"));
         Assert.Equal(new Customer("030 12", 0.1m, false, null), await customers.GetAsync("bob"));
         Assert.Equal(3, (await customers.ToDictionaryAsync()).Count);

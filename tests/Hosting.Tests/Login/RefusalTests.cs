@@ -22,7 +22,7 @@ public sealed class RefusalTests
         Assert.Contains("cannot be a name", await RefusalAsync(ann, $"boards/{new string('a', 200)}"));
         Assert.Contains("cannot be a name", await RefusalAsync(ann, $"boards/a{new string(' ', 5000)}"));
         await ann.OpenAsync("boards/b");
-        Assert.Contains("2 collections are open", await RefusalAsync(ann, "boards/c"));
+        Assert.Contains("the limit of 2 open collections", await RefusalAsync(ann, "boards/c"));
         Assert.Contains("created 2 collections", await RefusalAsync(other, "boards/c"));
 
         await ann.SaveAsync("bread");

@@ -55,7 +55,7 @@ internal static class AdditionMessages
         {
             var (name, value) = (same.Key, now.ValueOf(same.Key));
             if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal) || Surrogates.FirstLone(name) >= 0)
-                return Refusal(RejectCode.InvalidOperation, "its name is empty, or has a '/' or half a character");
+                return Refusal(RejectCode.InvalidOperation, "its name is empty, or has a '/' or a lone surrogate");
             if (item.Key.Length + name.Length > ItemAddition.NameUnitsMax) return Refusal(RejectCode.OverLimit, NameTooLong);
             if (!same.All(each => ItemNumber.Fits(each.Amount) && ItemNumber.Fits(each.Start))) return Refusal(RejectCode.OverLimit, TooManyDigits);
             decimal amount = same.Sum(each => each.Amount), number = same.First().Start;
@@ -80,5 +80,6 @@ internal static class AdditionMessages
     /// <summary>The error text for a counter whose key and property name are too long.</summary>
     public static readonly string NameTooLong = $"key and name of a counter have at most {ItemAddition.NameUnitsMax} characters together";
 
-    private static readonly Reject TooMany = new(RejectCode.OverLimit, $"one operation adds to {ItemAddition.PerOperationMax} properties of an item");
+    private static readonly Reject TooMany =
+        new(RejectCode.OverLimit, $"one operation can add to at most {ItemAddition.PerOperationMax} properties of an item");
 }

@@ -84,7 +84,7 @@ internal static class FormMessages
 
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            ObjectTypes.Refuse("a form is saved by itself, at its own version", out why);
+            ObjectTypes.Refuse("a form cannot be saved together with other operations, because it is saved at its own version", out why);
 
         private IEnumerable<ContentHash> WritesSince(ReplicatedRecord record, DagVersion then, DagVersion now, IEnumerable<string> changed)
         {
@@ -116,5 +116,5 @@ internal static class FormMessages
     private static readonly Reject NotHereYet = new(RejectCode.Declined, "the version of the form has not arrived here yet: try again, or read the item again");
 
     private static readonly Reject NoHistory =
-        new(RejectCode.InvalidOperation, "the item has another version than the form, and a part of a map has no history to merge by: read the item again");
+        new(RejectCode.InvalidOperation, "the item has changed since the form was opened, and a partial copy has no history for merging: read the item again");
 }

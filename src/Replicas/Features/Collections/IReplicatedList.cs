@@ -50,7 +50,8 @@ public interface IReplicatedList<T> where T : notnull
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 
     /// <summary>Joins the list of an invitation, and appends the items of this list to it. See <see cref="IReplicatedMap{T}.JoinWithItemsAsync"/>.</summary>
-    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) => throw new NotSupportedException("this list copies no items");
+    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this list does not implement JoinWithItemsAsync");
 }
 
 /// <summary>An item of a list, with its key.</summary>

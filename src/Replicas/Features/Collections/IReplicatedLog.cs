@@ -41,14 +41,16 @@ public interface IReplicatedLog<T> where T : notnull
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 
     /// <summary>Joins the log of an invitation, and appends the items of this log to it. See <see cref="IReplicatedMap{T}.JoinWithItemsAsync"/>.</summary>
-    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) => throw new NotSupportedException("this log copies no items");
+    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this log does not implement JoinWithItemsAsync");
 
     /// <summary>Joins the log of an invitation as a partial copy of its end, such as <c>last 100</c>, and keeps that copy in sync.</summary>
     /// <remarks>
     /// Items keep their indexes, and <see cref="CountAsync"/> also counts the items outside the partial copy.
     /// See <see cref="IReplicatedMap{T}.JoinPartAsync"/>.
     /// </remarks>
-    Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => throw new NotSupportedException("this log takes no parts");
+    Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this log does not implement JoinPartAsync");
 
     /// <summary>Returns the handle of the underlying log object, which has its id, entries and status.</summary>
     Task<LogHandle> LogAsync(CancellationToken cancel = default);

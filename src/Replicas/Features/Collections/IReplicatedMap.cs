@@ -40,7 +40,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <exception cref="HhsException">
     /// The version does not belong to this item or has not arrived yet, or this device has only a partial copy and the item has changed.
     /// </exception>
-    Task<T> SaveAsync(string key, T item, CancellationToken cancel = default) => throw new NotSupportedException("this map saves no forms");
+    Task<T> SaveAsync(string key, T item, CancellationToken cancel = default) => throw new NotSupportedException("this map does not implement SaveAsync");
 
     /// <summary>Changes an item based on its current local state.</summary>
     /// <param name="key">The item's key.</param>
@@ -119,7 +119,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>Returns the last writer of each item and the time of that write, by key.</summary>
     /// <exception cref="HhsException">This device has only a partial copy of the map.</exception>
     Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default) =>
-        throw new NotSupportedException("this map has no authors");
+        throw new NotSupportedException("this map does not implement AuthorsAsync");
 
     /// <summary>Returns an invitation that another device can pass to <see cref="JoinAsync"/> or <c>hhs join</c>.</summary>
     /// <remarks>Anybody who has the invitation can read the map. If the map has no permissions, they can also write to it.</remarks>
@@ -139,7 +139,8 @@ public interface IReplicatedMap<T> where T : notnull
     /// <exception cref="HhsException">
     /// You may not write to the joined map, or this map is private and the joined map is not, or the text is not an invitation to a map.
     /// </exception>
-    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) => throw new NotSupportedException("this map copies no items");
+    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this map does not implement JoinWithItemsAsync");
 
     /// <summary>Joins the map of an invitation as a partial copy, such as <c>items a..f</c> or <c>item KEY</c>, and keeps that copy in sync.</summary>
     /// <remarks>
@@ -147,7 +148,8 @@ public interface IReplicatedMap<T> where T : notnull
     /// A read of all items returns only the items in the partial copy. A read of a key outside the partial copy is refused. Source: docs/partial-sync.md.
     /// </remarks>
     /// <exception cref="HhsException">As for <see cref="JoinAsync"/>, or the selection is not valid, or no peer has sent the data in time.</exception>
-    Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => throw new NotSupportedException("this map takes no parts");
+    Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
+        throw new NotSupportedException("this map does not implement JoinPartAsync");
 
     /// <summary>Returns the handle of the record that stores the map, which has its id, log and status.</summary>
     Task<RecordHandle> RecordAsync(CancellationToken cancel = default);

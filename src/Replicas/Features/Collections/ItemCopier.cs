@@ -26,7 +26,7 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
         bool isMap = type == RecordType.Id
             && (!await from.AskAsync<bool>(new MapMessages.HasFields(), null, cancel).ConfigureAwait(false)
                 || await from.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false));
-        Require(isMap || type is LogType.Id or SequenceType.Id, "it is no map, list or log");
+        Require(isMap || type is LogType.Id or SequenceType.Id, "it is not a map, list or log");
         Require(!own.IsPrivate || (await to.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate, "it is private, and the joined object is not private");
         var copier = new ItemCopier(from, to, type);
         if (isMap) return copier;
@@ -39,7 +39,7 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
 
         void Require(bool holds, string otherwise)
         {
-            if (!holds) throw new HhsException(new(RejectCode.InvalidOperation, $"the items of '{name}' cannot come along: {otherwise}"));
+            if (!holds) throw new HhsException(new(RejectCode.InvalidOperation, $"the items of '{name}' cannot be copied into the joined object: {otherwise}"));
         }
     }
 

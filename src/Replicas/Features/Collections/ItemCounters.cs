@@ -100,7 +100,8 @@ internal sealed class ItemCounters<T> where T : notnull
             if (_format.TypeOf(name) is var type && type != typeof(int) && type != typeof(long) && type != typeof(decimal))
                 throw NoCounter(typeof(T), name, "must be an int, long or decimal without a converter");
             if (notStored.Contains(name)) throw NoCounter(typeof(T), name, "must be a property that can be set");
-            if (names.Count > ItemAddition.PerOperationMax) throw NoCounter(typeof(T), name, $"is one of too many: a type has {ItemAddition.PerOperationMax}");
+            if (names.Count > ItemAddition.PerOperationMax)
+                throw NoCounter(typeof(T), name, $"exceeds the limit of {ItemAddition.PerOperationMax} counters per type");
         }
         var kinds = _type.PolymorphismOptions?.DerivedTypes.Select(derived => _type.Options.GetTypeInfo(derived.DerivedType)).ToList() ?? [];
         foreach (var kind in kinds)

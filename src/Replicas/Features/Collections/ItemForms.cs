@@ -42,5 +42,5 @@ internal static class ItemForms
     }
 
     private static HhsException NoVersion(string key, string version) =>
-        new(new(RejectCode.InvalidOperation, $"'{Surrogates.Replace(Reject.Excerpt(version))}' is no version of item '{Reject.Excerpt(key)}'"));
+        new(new(RejectCode.InvalidOperation, $"'{Surrogates.Replace(Reject.Excerpt(version))}' is not a version of item '{Reject.Excerpt(key)}'"));
 }

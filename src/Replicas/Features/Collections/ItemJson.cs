@@ -84,10 +84,10 @@ internal static class ItemJson
     {
         var pairs = value.EnumerateObject().Select(property => KeyValuePair.Create(property.Name, Read(property.Value, $"{path}.{property.Name}")));
         var map = Literal.Map.FromPairs([.. pairs]);
-        if (map.Equals(Null)) throw Refused(path, "a map with nothing but 'null' in it stands for null");
-        if (map.Equals(Absent)) throw Refused(path, "a map with nothing but 'absent' in it stands for what is not there");
+        if (map.Equals(Null)) throw Refused(path, "an object with only 'null': true is reserved, because it stands for null");
+        if (map.Equals(Absent)) throw Refused(path, "an object with only 'absent': true is reserved for removed properties");
         return map;
     }
 
-    public static HhsException Refused(string path, string why) => new(new(RejectCode.InvalidOperation, $"{path} cannot be kept as it is: {why}"));
+    public static HhsException Refused(string path, string why) => new(new(RejectCode.InvalidOperation, $"{path} cannot be stored: {why}"));
 }

@@ -18,7 +18,7 @@ internal static class ItemOptions
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only nodes take a type without its metadata, and they are never trimmed.")]
     private static DefaultJsonTypeInfoResolver Reflected =>
-        RuntimeFeature.IsDynamicCodeSupported ? new() : throw new NotSupportedException("an app that is compiled ahead needs a JsonSerializerContext");
+        RuntimeFeature.IsDynamicCodeSupported ? new() : throw new NotSupportedException("a NativeAOT app must pass a JsonSerializerContext");
 
     /// <summary>Returns the JSON metadata of an item type, based on the app's own options if given, and otherwise on reflection.</summary>
     /// <remarks>Property names are case-insensitive, unless the type or a type inside it has two properties that differ only in case.</remarks>

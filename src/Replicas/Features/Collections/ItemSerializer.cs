@@ -231,7 +231,7 @@ internal sealed class ItemSerializer<T> where T : notnull
             ? _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_derived.Contains(p.Name))
             : null;
         if (found is null)
-            throw new ArgumentException("name a property that is stored: todo => todo.Done. For other conditions look through all items", nameof(property));
+            throw new ArgumentException("select a stored property, as in todo => todo.Done. For other conditions, use Where", nameof(property));
         var options = ItemOptions.ForValueOf(found);
         return ([found.Name, .. _formerNames.GetValueOrDefault(found.Name, [])], ToLiteral);
 
@@ -287,7 +287,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         // JsonObject would throw here, because the text may contain the version property twice.
         var item = JsonElement.Parse(ItemJson.Write(stored));
         if (item.ValueKind != JsonValueKind.Object || !item.TryGetProperty(property, out var value)) return null;
-        return $"'{Model.Reject.Excerpt(value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText())}' is no {type.Name}";
+        return $"'{Model.Reject.Excerpt(value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText())}' is not a valid {type.Name}";
     }
 
     // Returns the properties with each value also under its current name, or null if there is nothing to rename.
@@ -340,6 +340,6 @@ internal sealed class ItemSerializer<T> where T : notnull
         }
     }
 
-    private const string Differs = "what is read back differs. Give it properties that can be set, or a JsonConverter";
-    private static string TooLong => $"it has more than {PayloadValue.BytesMaxText} bytes of JSON. Keep its parts as items, or a file beside it";
+    private const string Differs = "it does not deserialize to the same value. Give it properties that can be set, or a JsonConverter";
+    private static string TooLong => $"it has more than {PayloadValue.BytesMaxText} bytes of JSON. Split it into several items, or use an attachment";
 }

@@ -127,7 +127,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     {
         cancel.ThrowIfCancellationRequested();
         var since = string.IsNullOrEmpty(version) ? Position.Empty : ItemVersions.Parse(version, Limits.PrevEntryHashesMax);
-        if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is no version of a batch of changes"));
+        if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is not the version of a change batch"));
         await foreach (var (told, reached) in ChangesAsync<(object, Position?)>(new FormMessages.Batches(delta), true, cancel, since).ConfigureAwait(false))
         {
             since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.

@@ -25,11 +25,11 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
         if (marked is not [var only, ..])
         {
             var derived = type.PolymorphismOptions?.DerivedTypes.SelectMany(each => type.Options.GetTypeInfo(each.DerivedType).Properties);
-            return derived?.FirstOrDefault(ItemOptions.Has<VersionAttribute>) is { } own ? throw Refused(own, $"belongs into {type.Type.Name}") : null;
+            return derived?.FirstOrDefault(ItemOptions.Has<VersionAttribute>) is { } own ? throw Refused(own, $"must be declared in {type.Type.Name}") : null;
         }
-        if (marked.Length > 1) throw Refused(marked[1], "an item has only once");
+        if (marked.Length > 1) throw Refused(marked[1], "a type can have only once");
         if (only.PropertyType != typeof(string)) throw Refused(only, "must be a string");
-        if (only is { Get: null } or { Set: null, AssociatedParameter: null }) throw Refused(only, "JSON must be able to get and set");
+        if (only is { Get: null } or { Set: null, AssociatedParameter: null }) throw Refused(only, "System.Text.Json must be able to get and set");
         return new(only);
     }
 

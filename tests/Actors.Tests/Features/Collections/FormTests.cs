@@ -185,7 +185,7 @@ public sealed partial class FormTests : TwoNodes
         {
             var refused = await Assert.ThrowsAsync<HhsException>(() => products.SaveAsync("pen", new("Other", 9, version)));
             Assert.Equal(RejectCode.InvalidOperation, refused.Why.Code);
-            Assert.Matches("^'.{1,70}' is no version of item 'pen'$", refused.Message);
+            Assert.Matches("^'.{1,70}' is not a version of item 'pen'$", refused.Message);
         }
         Assert.Equal(RejectCode.InvalidOperation, (await Assert.ThrowsAsync<HhsException>(() => products.SaveAsync("new", pen))).Why.Code);
         Assert.Equal(RejectCode.Declined, (await Assert.ThrowsAsync<HhsException>(() => products.SaveAsync("pen", foreign with { Price = 9 }))).Why.Code);
@@ -303,9 +303,9 @@ public sealed partial class FormTests : TwoNodes
     public void A_version_that_could_not_be_filled_is_refused_by_its_name()
     {
         Assert.Equal("Numbered.Version is a [Version], which must be a string", Refusal<Numbered>());
-        Assert.Equal("Twice.Second is a [Version], which an item has only once", Refusal<Twice>());
-        Assert.Equal("Ignored.Version is a [Version], which JSON must be able to get and set", Refusal<Ignored>());
-        Assert.Equal("Circle.Version is a [Version], which belongs into Shape", Refusal<Shape>());
+        Assert.Equal("Twice.Second is a [Version], which a type can have only once", Refusal<Twice>());
+        Assert.Equal("Ignored.Version is a [Version], which System.Text.Json must be able to get and set", Refusal<Ignored>());
+        Assert.Equal("Circle.Version is a [Version], which must be declared in Shape", Refusal<Shape>());
 
         static string Refusal<T>() where T : notnull => Assert.Throws<HhsException>(() => new ItemSerializer<T>()).Message;
     }

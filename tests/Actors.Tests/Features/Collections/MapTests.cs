@@ -251,7 +251,7 @@ public sealed class MapTests : TwoNodes
         await pages.PutAsync("large", new() { ["1"] = "small" });
         Assert.Equal(new() { ["1"] = "small" }, await pages.GetAsync("large"));
         var refusal = await Assert.ThrowsAsync<HhsException>(() => pages.PutAsync("1", new() { ["text"] = new('x', 65_536) }));
-        Assert.Contains(".text cannot be kept as it is: it has more than 65,536 bytes", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(".text cannot be stored: it has more than 65,536 bytes", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -116,7 +116,7 @@ public sealed partial class QueryTests : TwoNodes
     public void An_unreadable_item_with_a_stored_version_is_named_like_any_other()
     {
         Assert.False(new ItemSerializer<Product>().TryRead(new StoredItem("pen", true, Literal.Map.Of(("Stock", "many"), ("Version", "1"))), out _, out string why));
-        Assert.Contains("'many' is no Int32", why, StringComparison.Ordinal);
+        Assert.Contains("'many' is not a valid Int32", why, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
