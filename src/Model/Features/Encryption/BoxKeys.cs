@@ -3,10 +3,10 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Public keys under which a reader is given the keys of epochs: X25519, and X-Wing.</summary>
+/// <summary>The public keys, X25519 and X-Wing, with which epoch seeds are encrypted for one reader.</summary>
 internal sealed class BoxKeys(byte[] bytes)
 {
-    /// <summary>Both.</summary>
+    /// <summary>The X25519 key, followed by the X-Wing key.</summary>
     public byte[] Bytes => bytes;
 
     public ReadOnlySpan<byte> Short => bytes.AsSpan(0, X25519.SizeBytes);
@@ -15,7 +15,7 @@ internal sealed class BoxKeys(byte[] bytes)
 
     public override string ToString() => Convert.ToBase64String(bytes);
 
-    /// <summary>Reads what a peer sent; null if it is none. Whether a key takes boxes shows when one is made.</summary>
+    /// <summary>Parses keys that a peer sent, or returns null if they are malformed. An unusable key is only detected when a box is made for it.</summary>
     public static BoxKeys? Read(string? text)
     {
         var read = new byte[X25519.SizeBytes + XWing.PublicKeyBytes];

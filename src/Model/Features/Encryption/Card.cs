@@ -2,7 +2,8 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Card of a device: whose it is, and how it is given keys. Both have signed it, so nobody else makes one.</summary>
+/// <summary>A device certificate, or card: names the device's person, and the public keys with which the device receives epoch keys.</summary>
+/// <remarks>Both the person and the device sign the card, so nobody else can forge it.</remarks>
 internal sealed class Card
 {
     private Card(Literal.Map map, PublicKey person, PublicKey device, BoxKeys boxes) => (Map, Person, Device, Boxes) = (map, person, device, boxes);
@@ -23,9 +24,9 @@ internal sealed class Card
         return new(signed, person.Signing.PublicKey, device.Signing.PublicKey, device.Boxes);
     }
 
-    /// <summary>Reads what a peer sent; null if it is no card.</summary>
-    /// <param name="literal">What was sent.</param>
-    /// <param name="isJudged">Whether it is in the log already, so that its signatures are known to be good.</param>
+    /// <summary>Parses a signed statement that a peer sent. Returns null if it is malformed or a signature is invalid.</summary>
+    /// <param name="literal">The received value.</param>
+    /// <param name="isJudged">True if the value is already in the log, so that its signatures need no second check.</param>
     public static Card? Read(Literal? literal, bool isJudged = false)
     {
         if (literal is not Literal.Map { Count: 5 } map || BoxKeys.Read(map.Text("boxes")) is not { } boxes) return null;
@@ -45,7 +46,9 @@ internal sealed class Card
     private const string Protocol = "hhs-actors/card/v1";
 }
 
-/// <summary>An owner, as the create entry names him: his own key reads, so that his words alone lead to everything.</summary>
+/// <summary>
+/// An owner of a private object, as listed in the create entry. The owner's own key is a reader, so the recovery phrase alone can decrypt everything.
+/// </summary>
 internal sealed record Owner(PublicKey Person, BoxKeys Boxes)
 {
     public static Literal.Map Make(MemberSecret person)

@@ -2,43 +2,43 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Change of who may do what in a private object.</summary>
+/// <summary>A change to the members, devices, invitation links or rights of a private object.</summary>
 /// <remarks>Source: docs/protocol/private.md#payloads.</remarks>
 internal abstract record Change
 {
-    private Change() { }   // closed: these are all there are
+    private Change() { }   // The constructor is private, so the nested records are the only cases.
 
-    /// <summary>A device comes in.</summary>
+    /// <summary>Adds a device by its card.</summary>
     public sealed record Brings(Card Card) : Change;
 
-    /// <summary>A link is closed.</summary>
+    /// <summary>Closes an invitation link.</summary>
     public sealed record Closes(string Link) : Change;
 
-    /// <summary>A person has a right, and those before it.</summary>
+    /// <summary>Gives a person a right, and all lower rights.</summary>
     public sealed record Gives(string Person, Right Right) : Change;
 
-    /// <summary>A person who was never here comes in by a link.</summary>
+    /// <summary>Adds a person who has no access yet, through an invitation link.</summary>
     public sealed record Joins(string Link, Card Card, string ByLink, Right Right) : Change;
 
-    /// <summary>A link lets in others.</summary>
+    /// <summary>Opens an invitation link, through which other people can join.</summary>
     public sealed record Opens(PublicKey Link, BoxKeys Boxes, Right Right, int Uses, string ByLink) : Change
     {
         public string Id { get; } = Link.KeyId.ToString();
     }
 
-    /// <summary>A device is nobody's any more.</summary>
+    /// <summary>Revokes a device, so that it no longer acts for its person.</summary>
     public sealed record Strikes(DeviceRevocation Strike) : Change;
 
-    /// <summary>A person lacks a right, and those behind it.</summary>
+    /// <summary>Takes a right, and all higher rights, from a person.</summary>
     public sealed record Takes(string Person, Right Right) : Change;
 
-    /// <summary>What an entry has said about rights and links was never said.</summary>
+    /// <summary>Cancels the changes that an earlier entry made to rights and links.</summary>
     public sealed record Undoes(ContentHash Entry) : Change;
 
-    /// <summary>Reads what a peer sent; null if it is none.</summary>
+    /// <summary>Parses a change that a peer sent. Returns null if it is invalid.</summary>
     public static Change? Read(Literal literal, bool isJudged) => literal is Literal.Map { Count: > 0 } map ? ReadMap(map, isJudged) : null;
 
-    // A change is known by the number of its fields, and the name of the first.
+    // The kind of change follows from the number of fields and the name of the first field.
     private static Change? ReadMap(Literal.Map map, bool isJudged) => (map.Count, map.Entries[0].Key) switch
     {
         (1, "card") => Card.Read(map["card"], isJudged) is { } card ? new Brings(card) : null,
@@ -71,7 +71,7 @@ internal abstract record Change
         return new(link, boxes, right, count, by);
     }
 
-    /// <summary>The change as a payload has it.</summary>
+    /// <summary>Returns the change in its payload format.</summary>
     public Literal.Map ToLiteral() => this switch
     {
         Brings(var card) => Literal.Map.Of(("card", card.Map)),
@@ -86,21 +86,25 @@ internal abstract record Change
         _ => throw new System.Diagnostics.UnreachableException(GetType().Name),
     };
 
-    /// <summary>What a link signs when it is opened: nobody opens one by a key that is somebody else's.</summary>
+    /// <summary>
+    /// Returns the statement that a link's key signs when the link is opened. The signature prevents opening a link with somebody else's key.
+    /// </summary>
     public static Literal.Map OpeningText(ContentHash objectId, Right right, int uses) =>
         Literal.Map.Of(("object", objectId.ToString()), ("right", NameOf(right)), ("uses", uses));
 
     /// <summary>Name of the protocol under which a link signs <see cref="OpeningText"/>.</summary>
     public const string OpeningProtocol = "hhs-actors/link/v1";
 
-    /// <summary>What a link signs for a device that comes in by it: nobody else can use it, and nowhere else.</summary>
+    /// <summary>
+    /// Returns the statement that a link's key signs for a joining device. The signature is valid only for that device, object and position.
+    /// </summary>
     public static Literal.Map JoinText(string device, ContentHash objectId, Position prevEntryHashes) =>
         Literal.Map.Of(("device", device), ("object", objectId.ToString()), ("prevEntryHashes", prevEntryHashes.ToLiteral()));
 
     /// <summary>Name of the protocol under which a link signs <see cref="JoinText"/>.</summary>
     public const string JoinProtocol = "hhs-actors/join/v1";
 
-    /// <summary>Most joins by one link.</summary>
+    /// <summary>The maximum number of joins through one link.</summary>
     public const int UsesMax = 1_000;
 
     internal static string NameOf(Right right) => Names[(int)right - 1];

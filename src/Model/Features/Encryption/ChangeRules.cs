@@ -1,12 +1,12 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Rules of who may write what into a private object on top of a version.</summary>
-/// <remarks>By the history alone: what stands in the same entry does not count yet. Source: docs/protocol/private.md#payloads.</remarks>
+/// <summary>Validates a new entry of a private object against the rights at the version that the entry is based on.</summary>
+/// <remarks>Only the history counts: the changes in the entry itself have no effect yet. Source: docs/protocol/private.md#payloads.</remarks>
 internal sealed class ChangeRules(SealedObject obj, DagVersion at)
 {
     private readonly RightsJudge _judge = obj.JudgeFrom(at);
 
-    /// <summary>Why an entry cannot be written there; null if it can.</summary>
+    /// <summary>Returns the reason why the entry is not allowed at this version, or null if it is allowed.</summary>
     public string? WhyNot(SealedEntry entry)
     {
         var right = _judge.Of(entry.Author, at);
@@ -15,14 +15,14 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
         if (entry.Content is not null && entry.Changes.Count > 0) return "what changes rights says nothing else";
         if (entry.Content is not null && right < Right.Write) return "the author may not write";
         bool goes = entry.Changes.Any(change => change is Change.Strikes(var strike) && strike.Device == entry.Author);
-        if (goes && entry.Changes.Count > 1) return "a device that goes says nothing else";   // it would be void
-        // A person's own key says which devices are his, and nothing else.
+        if (goes && entry.Changes.Count > 1) return "a device that goes says nothing else";   // The revocation would make the other changes void.
+        // A person's own key may only add and revoke devices.
         var device = _judge.DeviceOf(entry.Author, at);
         string person = device?.Person ?? entry.Author;
         bool isOwn = right == Right.None && entry is { Keys: null, Needs.Count: 0, Changes.Count: > 0 }
             && entry.Changes.All(change => change is Change.Brings or Change.Strikes);
         if (_judge.OfPerson(person, at) < Right.Read || (right == Right.None && !isOwn)) return "the author may not read";
-        // Who came by a link may have stolen the device: it brings no card, and so gets no right of its person's.
+        // A device that joined by a link may be stolen. So it may not add cards, which would give it all the rights of its person.
         string? brings = device is (_, < Right.Manage) ? null : person;
         var about = new HashSet<string>(StringComparer.Ordinal);
         for (int i = 0; i < entry.Changes.Count; i++)
@@ -41,9 +41,9 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
         Change.Gives(var person, var what) => WhyNotDecided(person, what, right),
         Change.Opens opens => WhyNotOpened(opens, right),
         Change.Strikes(var strike) => Has(SealedTags.Struck, SealedTags.StruckBy(strike.Device, strike.Person.KeyId.ToString()))
-            ? "the device is struck already" : null,   // it may come later
+            ? "the device is struck already" : null,   // An unknown device can be revoked too, because its card may arrive later.
         Change.Undoes(var undone) => WhyNotUndone(undone, right),
-        // Also from who lacks it: somebody may void the entry that took it.
+        // A right can also be taken from a person who already lacks it, because the entry that took it first may become void.
         Change.Takes(var person, var what) => WhyNotDecided(person, (Right)Math.Max((int)what, (int)_judge.OfPerson(person, at)), right),
         _ => "who comes in by a link does nothing else at once",
     };
@@ -63,7 +63,7 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
         return isBefore ? null : "there is no such entry before this one";
     }
 
-    // Owners decide who manages; who manages, about all others.
+    // Only owners give or take the right to manage, and only they change a manager's rights. Managers decide about all other people.
     private string? WhyNotDecided(string person, Right about, Right right)
     {
         if (obj.Owners.ContainsKey(person)) return "an owner has every right";
@@ -97,7 +97,7 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
             : "the link has not signed this";
     }
 
-    // A key has one part to play in an object.
+    // A key has only one role in an object: owner, person, device or link.
     private bool IsKnown(string key) => obj.Owners.ContainsKey(key)
         || new[] { SealedTags.Device, SealedTags.Guest, SealedTags.Link, SealedTags.Person }.Any(tag => Has(tag, key));
 

@@ -1,22 +1,26 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Contents of a private object, as its members have them: an object of its own type, on a graph of what they can open.</summary>
+/// <summary>
+/// The decrypted contents of a private object: an inner object of its own type, on an inner log of the entries that this device can decrypt.
+/// </summary>
 /// <remarks>
-/// An entry keeps its name there. What says nothing to anybody is not in it. What cannot be opened yet waits, with all that builds on it, so nobody sees
-/// a wrong state. Entries that take rights away stand there, too, on one another: so a version shows what was known of rights.
+/// An entry has the same hash in the inner log as in the outer, encrypted log. Entries without a readable operation are left out.
+/// An entry that cannot be decrypted yet waits, together with all entries based on it, so nobody sees a wrong state.
+/// Entries that take rights away are in the inner log too, each based on the earlier ones. So an inner version shows which losses of rights were known.
 /// Source: docs/protocol/private.md#reading.
 /// </remarks>
 internal sealed class Contents : IPayloadSource, IOutsideJudge
 {
     private readonly SealedObject _sealed;
     private readonly Keyring _keys;
-    private readonly List<int> _outer = [];   // by number here: the number there
-    private readonly List<int[]> _seen = [];   // by number there: the highest here that are in its history, itself included
+    private readonly List<int> _outer = [];   // Maps an inner entry number to its outer entry number.
+    private readonly List<int[]> _seen = [];   // Maps an outer entry number to the latest inner entries in its history, including the entry itself.
     private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<ContentHash> _shut = [];   // epochs whose keys were not here when they were looked for
-    private readonly Dictionary<string, Dictionary<int, ContentHash>> _notes = [];   // by author and number there: the object that a note leads to
+    private readonly HashSet<ContentHash> _shut = [];   // The epochs whose keys were missing when an entry needed them.
+    // Maps the author and outer entry number of each "moved" note to the object that the note names.
+    private readonly Dictionary<string, Dictionary<int, ContentHash>> _notes = [];
     private List<int> _waiting = [];
-    private int _opened;   // keys that were here the last time
+    private int _opened;   // The number of epoch keys at the previous update.
 
     public Contents(SealedObject obj, Keyring keys)
     {
@@ -24,23 +28,25 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         Follow();
     }
 
-    /// <summary>The object; null if its type is not known here, or as long as its first key has not come.</summary>
+    /// <summary>The inner object. Null if its type is unknown, or until the key of its create entry arrives.</summary>
     public ReplicatedObject? Object { get; private set; }
 
-    /// <summary>The graph.</summary>
+    /// <summary>The inner log, which holds the decrypted entries.</summary>
     public DagLog Log { get; } = new();
 
-    /// <summary>How many entries wait for a key, or for a newer release.</summary>
+    /// <summary>The number of entries that wait for a key, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;
 
-    /// <summary>How many of the opened operations may have a reference to an attachment. Counted here, so that none is opened twice.</summary>
+    /// <summary>
+    /// The number of decrypted operations that may refer to an attachment. They are counted during decryption, so that no entry is decrypted twice.
+    /// </summary>
     public int AttachmentMentions { get; private set; }
 
-    /// <summary>Epochs whose keys are not here, of contents that wait for them.</summary>
+    /// <summary>The epochs whose keys are missing while entries wait for them.</summary>
     public IReadOnlyList<ContentHash> Lacking => Waiting == 0 ? [] : [.. _shut.Where(epoch => _keys.SeedOf(epoch) is null)];
 
-    /// <summary>The objects that this one goes on as, each with the device that says so.</summary>
-    /// <remarks>A note counts while its author is an owner's device: a thief's note ends with the removal of the stolen device.</remarks>
+    /// <summary>The objects that this object has moved to, each with the device that wrote the "moved" note.</summary>
+    /// <remarks>A note counts only while its author is an owner's device. So revoking a stolen device also cancels the thief's note.</remarks>
     public IReadOnlyList<(ContentHash To, string Author)> Moves
     {
         get
@@ -48,17 +54,17 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
             if (_notes.Count == 0) return [];
             var known = _sealed.Scope.Log.FrontierVersion;
             var judge = _sealed.JudgeFrom(known);
-            // Each write asks, and a removed member can go on writing notes: so rights are judged once for each author.
+            // Check the rights once for each author, because every write reads this property and a removed member can keep writing notes.
             var notes = _notes.Where(of => judge.Of(of.Key, known) == Right.Own).SelectMany(of => of.Value).OrderBy(note => note.Key);
             return [.. notes.DistinctBy(note => note.Value).Select(note => (note.Value, _sealed.AuthorOf(note.Key)))];
         }
     }
 
-    /// <summary>Takes up what has come, also by keys that came for what was here.</summary>
+    /// <summary>Decrypts the new entries, and retries the waiting entries if new keys have arrived.</summary>
     public void Follow()
     {
         _keys.Follow();
-        bool isOpened = _keys.Count > _opened;   // also by who asked for them in between
+        bool isOpened = _keys.Count > _opened;   // Compare the counts, because another caller may have updated the keyring since the last call.
         _opened = _keys.Count;
         int known = _seen.Count, from = isOpened && _waiting.Count > 0 ? _waiting[0] : known;
         var waited = _waiting.ToHashSet();
@@ -73,10 +79,12 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         }
     }
 
-    /// <summary>What members see of a version: all of it, but for what waits.</summary>
+    /// <summary>Returns the inner version that corresponds to an outer version. Waiting entries are left out.</summary>
     public DagVersion At(DagVersion version) => Log.VersionOf(Highest([.. version.Tips.ToArray().SelectMany(tip => _seen[tip])]));
 
-    /// <summary>Whether an author has seen all of a version, so that he need not say what he builds on.</summary>
+    /// <summary>
+    /// Returns true if no entry of the outer version is waiting. A writer then need not list the inner entries that its operation is based on.
+    /// </summary>
     public bool IsWhole(DagVersion version) => !_waiting.Exists(entry => _sealed.Scope.Log.Includes(version, entry));
 
     /// <inheritdoc/>
@@ -94,7 +102,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         return areRightsSame ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.SealedBoundOf(Log, start, end);
     }
 
-    // Which contents, by their numbers there, are not void; null where none is.
+    // Returns a predicate that is true for the outer entry numbers whose contents are not void, or null if nothing can be void.
     private Func<int, bool>? CountsFrom(DagVersion from)
     {
         var judge = _sealed.JudgeFrom(from);
@@ -117,7 +125,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
 
     private bool IsTaking(int entry) => RightsJudge.Takings.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
-    // On those before it alone: who could not open all, and says what he builds on, has heard of it nevertheless.
+    // Base the entry only on earlier entries that take rights away. A writer that could not decrypt every content has still received this entry.
     private void AppendTaking(int entry)
     {
         var hash = _sealed.Scope.Log.HashOf(entry);
@@ -130,7 +138,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
 
     private int[] TakingsIn(int[] seen) => [.. Log.Cover(Log.VersionOf(seen), TagFilter.OfKeys(ObjectScope.OutsideKey))];
 
-    // False if it has to wait.
+    // Returns false if the entry has to wait. Returns true if it was appended to the inner log, or is skipped permanently.
     private bool TryAppend(int entry)
     {
         var opened = Open(entry, out var said);
@@ -176,7 +184,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
 
     private Dictionary<int, ContentHash> NotesBy(string author) => _notes.TryGetValue(author, out var notes) ? notes : _notes[author] = [];
 
-    // Null for what the type refuses: it does nothing, for all.
+    // Returns null if the inner type refuses the operation. Every reader then ignores the operation.
     private Tag[]? TagsOf(Literal.Map operation, ContentHash entry, DagVersion at, int outer)
     {
         if (outer == 0) return Begin(operation);
@@ -198,7 +206,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         return [.. Object.TagsOfCreate()];
     }
 
-    // The person: people do not think of devices.
+    // Returns the person instead of the device, because users think of authors as people.
     private string? AuthorOf(int entry)
     {
         string author = _sealed.AuthorOf(_outer[entry]);

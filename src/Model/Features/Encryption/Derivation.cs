@@ -3,17 +3,17 @@ using System.Text;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Derivation of all keys of private objects, each for one purpose.</summary>
+/// <summary>Key derivation (HKDF) for private objects. Each derived key has one purpose.</summary>
 /// <remarks>Source: docs/protocol/private.md#keys.</remarks>
 internal static class Derivation
 {
-    /// <summary>Length of every key.</summary>
+    /// <summary>The length of every key, in bytes.</summary>
     public const int KeyBytes = 32;
 
-    /// <summary>What follows from a key for a purpose.</summary>
-    /// <param name="key">The key.</param>
+    /// <summary>Derives a key for one purpose from another key.</summary>
+    /// <param name="key">The source key.</param>
     /// <param name="label">The purpose.</param>
-    /// <param name="data">What it is for.</param>
+    /// <param name="data">Further values that the derived key is bound to.</param>
     public static byte[] Of(ReadOnlySpan<byte> key, string label, params ReadOnlySpan<byte[]> data)
     {
         var derived = new byte[KeyBytes];
@@ -21,7 +21,7 @@ internal static class Derivation
         return derived;
     }
 
-    /// <summary>The context that a key is bound to.</summary>
+    /// <summary>Returns the HKDF info, which binds a key to its purpose and data.</summary>
     public static byte[] InfoOf(string label, params ReadOnlySpan<byte[]> data)
     {
         var info = new List<byte>(Encoding.ASCII.GetBytes($"hhs-actors/sealed/1/{label}")) { 0 };
@@ -29,7 +29,7 @@ internal static class Derivation
         return [.. info];
     }
 
-    /// <summary>One key hidden by another: each hides one.</summary>
+    /// <summary>Masks or unmasks a key with another key. Each mask must be used for only one key.</summary>
     public static byte[] Xor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> other)
     {
         var both = new byte[KeyBytes];

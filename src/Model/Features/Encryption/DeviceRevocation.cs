@@ -2,7 +2,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Word of a person that a device is not his any more, in any object and for good.</summary>
+/// <summary>A person's signed statement that a device is no longer theirs, also called a strike. It is permanent, and valid in every object.</summary>
 internal sealed class DeviceRevocation
 {
     private DeviceRevocation(Literal.Map map, PublicKey person, string device) => (Map, Person, Device) = (map, person, device);

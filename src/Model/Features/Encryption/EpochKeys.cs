@@ -2,25 +2,27 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Keys of an epoch that an entry hands out. Whether a box is good is seen by whom it is for, and by nobody else.</summary>
-/// <param name="Epoch">The epoch's name, by which its key is checked.</param>
-/// <param name="Carries">Of a new epoch: the seeds of older ones by their names, hidden by its own; null where it is none.</param>
-/// <param name="After">The epoch that short boxes rest on; null where there are none.</param>
-/// <param name="Short">The key that short boxes share, and these.</param>
-/// <param name="Long">Boxes that rest on nothing.</param>
+/// <summary>The key boxes with which an entry distributes an epoch's seed. Only its recipient can check whether a box is valid.</summary>
+/// <param name="Epoch">The epoch's name, against which a recipient verifies the seed.</param>
+/// <param name="Carries">For a new epoch, the seeds of older epochs by name, each masked with the new seed. Null if the entry creates no epoch.</param>
+/// <param name="After">The earlier epoch whose key is needed to open the short boxes. Null if there are no short boxes.</param>
+/// <param name="Short">The ephemeral public key that all short boxes share, followed by the short boxes.</param>
+/// <param name="Long">The long boxes, which need no earlier key.</param>
 internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentHash, ContentHash>? Carries, ContentHash? After, byte[] Short, byte[] Long)
 {
-    /// <summary>Whether a literal has the form. What is in it is seen by whom it is for.</summary>
+    /// <summary>
+    /// Returns true if the literal has the right format. The contents of the boxes are not checked, because only their recipients can open them.
+    /// </summary>
     public static bool IsOne(Literal literal) => Format.Accepts(literal) && literal is Literal.Map map && map.Has("after") == map.Has("short");
 
-    /// <summary>Reads what <see cref="IsOne"/>.</summary>
+    /// <summary>Parses a map that has passed <see cref="IsOne"/>.</summary>
     public static EpochKeys Of(Literal.Map map) => new(
         ContentHash.Parse(map.Text("epoch")),
         (map["carries"] as Literal.Map)?.Entries.ToArray()
             .ToDictionary(one => ContentHash.Parse(one.Key), one => ContentHash.Parse(((Literal.String)one.Value).Value)),
         map.Text("after") is { } after ? ContentHash.Parse(after) : null, BytesIn(map, "short"), BytesIn(map, "long"));
 
-    /// <summary>The map as a payload has it.</summary>
+    /// <summary>Returns the keys in their payload format.</summary>
     public Literal.Map ToLiteral()
     {
         var map = Literal.Map.Of(("epoch", Epoch.ToString()));
@@ -30,7 +32,7 @@ internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentH
         return Long.Length > 0 ? map.With("long", Convert.ToBase64String(Long)) : map;
     }
 
-    /// <summary>Whom the boxes are for, by the first bytes of their key ids, and where each begins.</summary>
+    /// <summary>For each box: the first bytes of the recipient's key id, whether the box is short, and its offset in bytes.</summary>
     public IEnumerable<(uint Hint, bool IsShort, int From)> Boxes
     {
         get
@@ -53,7 +55,7 @@ internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentH
     private static bool IsCarried(Literal literal) => PayloadFormat.MapOf(PayloadFormat.Hash, CarriedMax)(literal)
         && ((Literal.Map)literal).Entries.ToArray().All(one => ContentHash.TryParse(one.Key, out _));
 
-    /// <summary>Most epochs that a new one carries.</summary>
+    /// <summary>The maximum number of older epochs whose seeds a new epoch carries.</summary>
     public const int CarriedMax = 1_024;
 
     private const int UnitsMax = 800_000;

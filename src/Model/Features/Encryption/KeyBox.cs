@@ -4,26 +4,28 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Boxes in which readers are given an epoch's seed.</summary>
+/// <summary>Creates and opens key boxes. A key box holds an epoch's seed, encrypted for one reader.</summary>
 /// <remarks>Source: docs/protocol/private.md#boxes.</remarks>
 internal static class KeyBox
 {
-    /// <summary>A box that rests on nothing.</summary>
-    /// <param name="author">Who makes it.</param>
-    /// <param name="salt">The entry's.</param>
-    /// <param name="to">Whom it is for.</param>
-    /// <param name="seed">What is in it.</param>
-    /// <param name="epoch">Its epoch's name.</param>
-    /// <param name="objectId">The object; all zero in its create entry.</param>
+    /// <summary>Creates a long box, which uses X-Wing and opens without any earlier epoch's key.</summary>
+    /// <param name="author">The secret of the entry's author.</param>
+    /// <param name="salt">The entry's salt.</param>
+    /// <param name="to">The recipient.</param>
+    /// <param name="seed">The seed to encrypt.</param>
+    /// <param name="epoch">The name of the seed's epoch.</param>
+    /// <param name="objectId">The object's id, or all zeros in the create entry.</param>
     public static byte[] Long(MemberSecret author, ContentHash salt, Reader to, byte[] seed, ContentHash epoch, ContentHash objectId)
     {
         byte[] random = [.. author.Derive("long", salt.ToBytes(), to.Id.ToBytes(), [0]), .. author.Derive("long", salt.ToBytes(), to.Id.ToBytes(), [1])];
-        // Who has published a key that takes no box gets an empty one, and holds up nobody.
+        // A reader that has published an unusable key gets a box of zeros, so that it cannot block the other readers.
         return [.. HintOf(to.Id), .. XWing.TryEncapsulate(to.Boxes.Long, random, out byte[] c, out byte[] z)
             ? (byte[])[.. c, .. Derivation.Xor(seed, Hider(z, objectId, c, to.Boxes, epoch))] : new byte[LongBytes - HintBytes]];
     }
 
-    /// <summary>Boxes for those who have the epoch before, behind the key that they share.</summary>
+    /// <summary>
+    /// Creates short boxes for readers that have the key of an earlier epoch. The result begins with the ephemeral public key that the boxes share.
+    /// </summary>
     public static byte[] Short(
         MemberSecret author, ContentHash salt, IReadOnlyList<Reader> to, byte[] seed, ContentHash epoch, ContentHash objectId, byte[] before)
     {
@@ -40,7 +42,9 @@ internal static class KeyBox
         return [.. boxes];
     }
 
-    /// <summary>What is in a box, if it is one for the secret; null where that cannot be.</summary>
+    /// <summary>
+    /// Decrypts a box, or returns null if the key agreement fails. A box for another reader gives a wrong seed, so the caller must verify the result.
+    /// </summary>
     public static byte[]? Open(MemberSecret own, EpochKeys keys, bool isShort, int from, ContentHash objectId, byte[]? before)
     {
         var box = (isShort ? keys.Short : keys.Long).AsSpan(from + HintBytes);
@@ -56,7 +60,7 @@ internal static class KeyBox
             ? Derivation.Xor(box[..Derivation.KeyBytes], Hider([.. agreed, .. Before(before!)], objectId, shared, own.Boxes, keys.Epoch)) : null;
     }
 
-    /// <summary>First bytes of a key id, by which its holder finds what is for him.</summary>
+    /// <summary>Returns the first four bytes of a key id, by which a reader finds its own box.</summary>
     public static uint HintIn(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32BigEndian(bytes);
 
     private static byte[] HintOf(ContentHash id) => id.ToBytes()[..HintBytes];
@@ -68,12 +72,12 @@ internal static class KeyBox
 
     private const int HintBytes = 4;
 
-    /// <summary>Length of what stands before short boxes.</summary>
+    /// <summary>The length in bytes of the public key that precedes the short boxes.</summary>
     public const int SharedBytes = X25519.SizeBytes;
 
-    /// <summary>Length of a short box.</summary>
+    /// <summary>The length of a short box, in bytes.</summary>
     public const int ShortBytes = HintBytes + Derivation.KeyBytes;
 
-    /// <summary>Length of a long box.</summary>
+    /// <summary>The length of a long box, in bytes.</summary>
     public const int LongBytes = HintBytes + XWing.CiphertextBytes + Derivation.KeyBytes;
 }

@@ -1,9 +1,10 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The readers at one version, the epoch to write under, and who has its key.</summary>
+/// <summary>The readers at one version, the epoch to encrypt with, and the holders of that epoch's key.</summary>
 /// <remarks>
-/// Working that out looks at every member. While people are only let in, it can be carried forward entry by entry, so the thousandth costs what the first did.
-/// Anything that could shut somebody out, or needs a second look, ends that: <see cref="KeyKeeper"/> then works it out anew.
+/// Computing these from scratch visits every member. While members are only added, the result is updated entry by entry,
+/// so adding the thousandth member costs as much as adding the first. After any change that could exclude a reader or needs a full check,
+/// <see cref="KeyKeeper"/> computes the result from scratch.
 /// </remarks>
 internal sealed class KeyHolders
 {
@@ -11,11 +12,11 @@ internal sealed class KeyHolders
     private readonly HashSet<ContentHash> _knowers;
     private readonly HashSet<ContentHash> _readers;
 
-    /// <param name="obj">The object.</param>
-    /// <param name="from">The plain entries that this is true of.</param>
-    /// <param name="epoch">The epoch; null where a new one has to be made.</param>
+    /// <param name="obj">The private object.</param>
+    /// <param name="from">The latest entries about rights and keys that the result reflects.</param>
+    /// <param name="epoch">The epoch to encrypt with, or null if a new epoch is needed.</param>
     /// <param name="readers">The readers.</param>
-    /// <param name="knowers">Everybody who can have the epoch's key.</param>
+    /// <param name="knowers">The key ids of all possible holders of the epoch's key.</param>
     public KeyHolders(SealedObject obj, DagVersion from, ContentHash? epoch, IReadOnlyList<Reader> readers, HashSet<ContentHash> knowers)
     {
         (_obj, From, Epoch, _knowers) = (obj, from, epoch, knowers);
@@ -33,12 +34,12 @@ internal sealed class KeyHolders
     /// <summary>The readers who lack the key.</summary>
     public IReadOnlyList<Reader> Missing { get; private set; }
 
-    /// <summary>Whether all who lack the key have just come in, so that they have no earlier one either.</summary>
+    /// <summary>True if all readers that lack the key were just added, so that they have no earlier key either.</summary>
     public bool AreMissingNew { get; private set; }
 
-    /// <summary>Carries it forward to a later version. After false it is of no use any more.</summary>
-    /// <param name="from">The plain entries of that version.</param>
-    /// <param name="at">The version.</param>
+    /// <summary>Updates this instance to a later version. Returns false if that is not possible, and the instance must then be discarded.</summary>
+    /// <param name="from">The latest entries about rights and keys in the later version.</param>
+    /// <param name="at">The later version.</param>
     public bool TryFollow(DagVersion from, DagVersion at)
     {
         var log = _obj.Scope.Log;
@@ -65,14 +66,14 @@ internal sealed class KeyHolders
         _ => false,
     };
 
-    // A second card can make a device nobody's.
+    // A second card can name another person, and the device then belongs to nobody.
     private bool IsFirstCard(string device, DagVersion at) =>
         _obj.Within(at, SealedTags.Device, device).SelectMany(_obj.CardsIn).Count(card => card.Device.KeyId.ToString() == device) == 1
         && _obj.Within(at, SealedTags.Guest, device).Count == 0;
 
     private bool TryAddDevicesOf(string person, List<Reader> newcomers, DagVersion at)
     {
-        // A person's removals of devices begin to count when the person reads.
+        // A person's device revocations take effect once the person has read access, so they need a full check.
         if (_obj.Scope.TagsWithKey(SealedTags.Struck).Any(tag => tag.Value.EndsWith(person, StringComparison.Ordinal))) return false;
         foreach (string device in _obj.DevicesNamedBy(person, at))
         {
@@ -91,7 +92,7 @@ internal sealed class KeyHolders
         if (!_knowers.Contains(author)) return false;
         foreach (var id in keys.Boxes.SelectMany(box => _obj.NamedBy(box.Hint)).Where(id => !_knowers.Contains(id)))
         {
-            // Boxes that somebody wrote without the key count once that author has it.
+            // A full check is also needed if the recipient has written entries: its earlier boxes begin to count once it has the key.
             if (!_readers.Contains(id) || _obj.Within(at, SealedTags.Author, id.ToString()).Count > 0) return false;
             _knowers.Add(id);
         }

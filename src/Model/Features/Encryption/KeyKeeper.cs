@@ -1,28 +1,31 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Choice of the epoch that a member writes under, so that those who read have its key and nobody else.</summary>
+/// <summary>Key rotation: chooses the epoch that a member encrypts with, so that exactly the current readers have its key.</summary>
 /// <remarks>
-/// This is what honest writers do, and not what the log demands: nobody can see into a box that is for another, so a rule would bind only them, and give others
-/// something to break. Source: docs/protocol/private.md#whose-key.
+/// An epoch is the period of one key. Honest writers follow these steps, but entry validation does not enforce them, because nobody can check
+/// a box for another reader. Such a rule would bind only honest writers, and would give attackers something to break.
+/// Source: docs/protocol/private.md#whose-key.
 /// </remarks>
 internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own)
 {
     private KeyHolders? _last;
 
-    /// <summary>The epoch to write under at a version, and who lacks its key; without an epoch a new one has to be made.</summary>
+    /// <summary>Returns the epoch to encrypt with at a version, and the readers that lack its key. The epoch is null if a new epoch is needed.</summary>
     public (ContentHash? Epoch, IReadOnlyList<Reader> Missing) At(DagVersion at)
     {
         keys.Follow();
-        var from = obj.JudgeFrom(at).From;   // nothing above it matters
+        var from = obj.JudgeFrom(at).From;   // Later entries change neither rights nor keys.
         if (_last is { } known && known.From.Tips.SequenceEqual(from.Tips)) return (known.Epoch, known.Missing);
         var before = _last;
-        _last = null;   // a damaged record can end either way half done
+        _last = null;   // Clear the cache first, because a damaged stored entry can interrupt either computation halfway.
         bool hasFollowed = before is { Epoch: { } epoch } && keys.Loose.SequenceEqual([epoch]) && before.TryFollow(from, at);
         _last = hasFollowed ? before! : WorkOut(from, at);
         return (_last.Epoch, _last.Missing);
     }
 
-    /// <summary>The epoch to write under, then others that only readers know, each with its key. None where a new one has to be made.</summary>
+    /// <summary>
+    /// Returns the epoch to encrypt with, followed by the other epochs that only readers know, each with its key. The list is empty if a new epoch is needed.
+    /// </summary>
     public IReadOnlyList<(ContentHash Name, byte[] Key)> SafeEpochsAt(DagVersion at)
     {
         if (At(at).Epoch is not { } epoch) return [];
@@ -32,19 +35,19 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         bool IsSafe(int maker) => KnowersOf(maker, at).IsSubsetOf(_last!.Readers.Append(ContentHash.Parse(own.Id))) && !IsSomebodyGoneSince(maker, at);
     }
 
-    /// <summary>Keys for readers who lack them, of a new epoch where there is none to use; null if nobody lacks any. Who finds no room gets his in the next
-    /// entry.</summary>
-    /// <param name="at">What the entry stands on.</param>
-    /// <param name="salt">Its salt.</param>
-    /// <param name="name">The epoch's name.</param>
-    /// <param name="seed">Its seed.</param>
+    /// <summary>Creates key boxes for the readers that lack the key, and a new epoch if none is usable. Returns null if no reader lacks the key.</summary>
+    /// <remarks>If the boxes do not fit into one entry, the remaining readers get theirs in the next entry.</remarks>
+    /// <param name="at">The version whose readers get the key.</param>
+    /// <param name="salt">The entry's salt.</param>
+    /// <param name="name">The name of the epoch to encrypt with.</param>
+    /// <param name="seed">The seed of that epoch.</param>
     public EpochKeys? HandOut(DagVersion at, ContentHash salt, out ContentHash name, out byte[] seed)
     {
         var (epoch, missing) = At(at);
         byte[] used = seed = epoch is { } old ? keys.SeedOf(old)! : own.Derive("seed", salt.ToBytes());
         name = epoch ?? Keyring.NameOf(used, own.Id, salt);
         if (epoch is not null && missing.Count == 0) return null;
-        // Most have the one that was used before. Who does not read any more may have handed out false ones.
+        // Most readers have the previous epoch, so a short box is enough. Trust only current readers, because a removed author may have sent false boxes.
         var trusted = _last!.Readers;
         int? before = _last.AreMissingNew ? null : MadeIn(at)
             .Where(entry => EpochIn(entry) != epoch && keys.MakerOf(EpochIn(entry)) == entry && trusted.Contains(AuthorOf(entry)))
@@ -63,34 +66,40 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
             [.. full.SelectMany(reader => KeyBox.Long(own, salt, reader, used, given, obj.Id))]);
     }
 
-    /// <summary>Those of some readers who have asked for the key of an epoch that is here, and then those who lack it as far as the log tells.</summary>
+    /// <summary>
+    /// Returns the readers that need the key of an epoch that this device has: first the requesters, then the readers that lack it according to the log.
+    /// </summary>
     public IReadOnlyList<Reader> WhoLacks(ContentHash epoch, IReadOnlySet<ContentHash> asking, IReadOnlyList<Reader> readers, DagVersion at)
     {
         var has = SureOf(keys.MakerOf(epoch)!.Value, at, readers.Select(reader => reader.Id).ToHashSet());
         return [.. readers.Where(reader => asking.Contains(reader.Id) || !has.Contains(reader.Id)).OrderByDescending(reader => asking.Contains(reader.Id))];
     }
 
-    /// <summary>The key of an epoch that is here, for so many of these readers as there is room for. None of it rests on what they may lack, too.</summary>
+    /// <summary>
+    /// Creates boxes with a known epoch's seed for as many of the readers as fit into one entry.
+    /// All boxes are long, since the readers may lack earlier keys too.
+    /// </summary>
     public EpochKeys Give(ContentHash epoch, IReadOnlyList<Reader> to, ContentHash salt) => new(epoch, null, null, [],
         [.. to.Take(BoxesBytesMax / KeyBox.LongBytes).SelectMany(reader => KeyBox.Long(own, salt, reader, keys.SeedOf(epoch)!, epoch, obj.Id))]);
 
     private KeyHolders WorkOut(DagVersion from, DagVersion at)
     {
         var readers = Reader.At(obj, at);
-        var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();   // who writes may be one whom others give nothing
-        // Who has a newer epoch has those that it carries: only the newest can be known to fewer.
+        // Include this device, because a writer can be a member that gets no new keys from others.
+        var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();
+        // A holder of a newer epoch also has the epochs that it carries. So only epochs that no other epoch carries can be usable.
         var loose = keys.Loose.ToHashSet();
         var made = loose.Count > LooseMax ? [] : MadeIn(at).Where(entry => loose.Contains(EpochIn(entry)) && keys.MakerOf(EpochIn(entry)) == entry)
             .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: KnowersOf(entry, at))).ToList();
         var found = made.Find(each => each.Knowers.IsSubsetOf(ids) && !IsSomebodyGoneSince(each.Entry, at));
         var (usable, has) = found.Knowers is null ? (null, [ContentHash.Parse(own.Id)]) : ((ContentHash?)found.Epoch, found.Knowers);
-        // Several were made apart. Who came since has one of them, and gets the others by a new one that carries them.
+        // Several epochs were created concurrently, and a reader that joined since may lack some of them. A new epoch carries them all to that reader.
         if (made.Exists(each => each.Epoch != usable && !SureOf(each.Entry, at, ids).IsSupersetOf(readers.Select(reader => reader.Id))))
             (usable, has) = (null, [ContentHash.Parse(own.Id)]);
         return new(obj, from, usable, readers, has);
     }
 
-    // Those who have the key of an epoch that an entry made, unless one of the trusted authors lies.
+    // Returns the readers that certainly have the key of the epoch that an entry created, unless a trusted author lies.
     private HashSet<ContentHash> SureOf(int maker, DagVersion at, IReadOnlySet<ContentHash> trusted)
     {
         var epoch = EpochIn(maker);
@@ -98,13 +107,14 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         return new BoxChains(obj, keys, trusted).Unbroken(carriers.Append(epoch), KnowersOf(maker, at, trusted), at);
     }
 
-    // Everybody who can have the key of an epoch that an entry made, as far as the log tells: its author, whom those gave it who have it, and whoever got one
-    // that carries it. With authors, only their entries count.
+    // Returns all possible holders of the key of the epoch that an entry created, according to the log.
+    // These are the entry's author, and every recipient to which a holder sent that epoch or an epoch that carries it.
+    // If authors are given, only their entries count.
     private HashSet<ContentHash> KnowersOf(int maker, DagVersion at, IReadOnlySet<ContentHash>? authors = null)
     {
         var epoch = EpochIn(maker);
         var knowers = new HashSet<ContentHash> { AuthorOf(maker) };
-        // What others say of it, who do not have it, means nothing.
+        // Boxes count only if their author holds the key.
         int[] open = [.. obj.Within(at, SealedTags.Epoch, epoch.ToString()), .. CarriersOf(epoch, at)];
         if (authors is not null) open = [.. open.Where(entry => authors.Contains(AuthorOf(entry)))];
         while (open.Where(entry => knowers.Contains(AuthorOf(entry))).ToArray() is { Length: > 0 } honest)
@@ -115,7 +125,8 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         return knowers;
     }
 
-    // Whoever has not heard of it may still give him the key, and who manages no more may let in others.
+    // Returns true if a member, device, link or right was removed after the entry created its epoch, so that the key must be rotated.
+    // A peer that has not yet seen the removal may still hand out the old key, and a former manager may still admit others.
     private bool IsSomebodyGoneSince(int maker, DagVersion at)
     {
         var (log, judge, believed) = (obj.Scope.Log, obj.JudgeFrom(at), new Dictionary<string, bool>(StringComparer.Ordinal));
@@ -125,12 +136,13 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         bool IsSomebodyGone(Change change) => change is Change.Closes or Change.Undoes or Change.Takes || (change is Change.Strikes(var strike)
             && (obj.CardOf(strike.Device, at)?.Person.Equals(strike.Person) == true || IsBelieved(strike.Person.KeyId.ToString())));
 
-        // Whoever gave that device the key may have lost its card with his disk. Of made-up devices there could be any number.
+        // A revoked device can have the key although its card is unknown, if the device that admitted it lost its disk.
+        // Anybody can invent such devices, so only a reader's revocations count, and only up to a limit.
         bool IsBelieved(string person) => believed.TryGetValue(person, out bool isHe) ? isHe : believed[person] = judge.OfPerson(person, at) >= Right.Read
             && obj.Scope.TagsWithKey(SealedTags.Struck).Count(tag => tag.Value.EndsWith(person, StringComparison.Ordinal)) <= StrikesMax;
     }
 
-    // The entries that made epochs, the latest first.
+    // Returns the entries that created epochs, the latest first.
     private IEnumerable<int> MadeIn(DagVersion at) => obj.Scope.Log.EntriesBetween(DagVersion.Empty, at,
         TagFilter.OfKeys(obj.Scope.Tag(SealedTags.Epoch, "").Key))
         .Reverse().Where(entry => obj.EntryAt(entry).Keys!.Carries is not null);
@@ -148,5 +160,5 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
     ];
     private const int BoxesBytesMax = 400_000;
     private const int LooseMax = 16;
-    private const int StrikesMax = 16;   // of one person
+    private const int StrikesMax = 16;   // The limit applies to each person.
 }

@@ -1,30 +1,32 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Keys of a private object that a member has: found in its log with his secrets, and kept in memory alone.</summary>
-/// <param name="obj">The object.</param>
-/// <param name="secrets">Of a device, and of a person or link where that reads, too.</param>
+/// <summary>The epoch keys of a private object that this device has. They are decrypted from the log, and are held only in memory.</summary>
+/// <param name="obj">The private object.</param>
+/// <param name="secrets">The device's secret, and the secret of a person or link if that is a reader too.</param>
 internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecret> secrets)
 {
     private readonly Dictionary<ContentHash, byte[]> _seeds = [];
     private readonly Dictionary<ContentHash, int> _makers = [];
     private readonly HashSet<ContentHash> _carried = [];
-    private readonly List<int> _shut = [];   // entries whose boxes rest on a key that did not come yet
+    private readonly List<int> _shut = [];   // The entries whose short boxes need an earlier key that has not arrived yet.
     private IReadOnlyList<MemberSecret> _secrets = secrets;
     private int _read;
 
-    /// <summary>Seed of an epoch; null if it is not here.</summary>
+    /// <summary>Returns the seed of an epoch, or null if this device lacks it.</summary>
     public byte[]? SeedOf(ContentHash epoch) => _seeds.GetValueOrDefault(epoch);
 
-    /// <summary>How many are here.</summary>
+    /// <summary>The number of epochs whose keys this device has.</summary>
     public int Count => _seeds.Count;
 
-    /// <summary>The entry that made an epoch whose key is here; anybody can claim to have made one.</summary>
+    /// <summary>
+    /// Returns the entry that created an epoch, or null without the epoch's key. Any entry can claim an epoch, and only the key proves the claim.
+    /// </summary>
     public int? MakerOf(ContentHash epoch) => _makers.TryGetValue(epoch, out int entry) ? entry : null;
 
-    /// <summary>The epochs whose keys are here, and in no other one.</summary>
+    /// <summary>The known epochs that no other known epoch carries.</summary>
     public IEnumerable<ContentHash> Loose => _seeds.Keys.Where(epoch => !_carried.Contains(epoch));
 
-    /// <summary>Reads with further secrets from now on: the whole log is looked into again.</summary>
+    /// <summary>Adds further secrets. If one of them is new, the next update scans the whole log again.</summary>
     public void Add(IEnumerable<MemberSecret> more)
     {
         MemberSecret[] added = [.. more.ExceptBy(_secrets.Select(secret => secret.Id), secret => secret.Id)];
@@ -34,7 +36,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         _read = 0;
     }
 
-    /// <summary>Looks into the entries that came since the last time.</summary>
+    /// <summary>Opens the key boxes of the entries that arrived since the last call.</summary>
     public void Follow()
     {
         for (; _read < obj.Scope.Log.Count; _read++) if (obj.Scope.TagsOf(_read, SealedTags.Epoch).Any() && !TryOpen(_read)) _shut.Add(_read);
@@ -45,17 +47,17 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         }
     }
 
-    /// <summary>Key of an epoch's contents.</summary>
+    /// <summary>Derives from an epoch's seed the key that encrypts its contents.</summary>
     public static byte[] KeyOf(byte[] seed) => Derivation.Of(seed, "key");
 
-    /// <summary>Name of an epoch: whoever is given its key sees by that whether it is the one, and who made it.</summary>
+    /// <summary>Derives an epoch's name. With the name, a recipient verifies that a seed is the right one, and which author created it.</summary>
     public static ContentHash NameOf(byte[] seed, string author, ContentHash salt) =>
         ContentHash.FromDigest(Derivation.Of(KeyOf(seed), "name", ContentHash.Parse(author).ToBytes(), salt.ToBytes()));
 
-    /// <summary>What hides the seed of an older epoch in one that carries it.</summary>
+    /// <summary>Derives the mask that encrypts an older epoch's seed inside the epoch that carries it.</summary>
     public static byte[] Hider(byte[] seed, ContentHash older) => Derivation.Of(seed, "back", older.ToBytes());
 
-    // Whether there is nothing more to learn from it.
+    // Returns false if the entry must be tried again, because one of its short boxes needs a key that is still missing.
     private bool TryOpen(int entry)
     {
         var said = obj.EntryAt(entry);
@@ -75,7 +77,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         return SeedOf(keys.Epoch) is not null || !isLeft;
     }
 
-    // Whoever gave it may have been wrong, or lied.
+    // Stores a seed only if it matches the epoch's name, because the sender may have been wrong or may have lied.
     private void Take(ContentHash epoch, byte[] seed)
     {
         if (_seeds.ContainsKey(epoch)) return;
@@ -89,7 +91,8 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
             {
                 byte[] found = Derivation.Xor(hidden.ToBytes(), Hider(seed, older));
                 Take(older, found);
-                if (SeedOf(older) is { } known && known.AsSpan().SequenceEqual(found)) _carried.Add(older);   // else those who are given this one lack it
+                // A false value does not count as carried, because recipients of the newer epoch would lack the older one.
+                if (SeedOf(older) is { } known && known.AsSpan().SequenceEqual(found)) _carried.Add(older);
             }
             return;
         }

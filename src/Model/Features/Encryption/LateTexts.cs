@@ -1,20 +1,23 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Changes that bring back the texts written beside a removal, and leave all rights as they are.</summary>
+/// <summary>
+/// Plans the changes that restore late texts, and leave all rights as they are. A late text is a content written concurrently with a removal.
+/// </summary>
 /// <remarks>
-/// The removal is undone and said again, now after those texts. Both are in one entry, so no version lets the removed member read, and nobody hands out a key.
-/// Everything else that the removal has made void is ruled out in the same step. Source: docs/sharing.md#late-texts.
+/// The removal is undone and repeated, now after those texts. Both steps are in one entry, so no version lets the removed member read,
+/// and nobody hands out a key. Everything else that the removal made void is cancelled in the same step. Source: docs/sharing.md#late-texts.
 /// </remarks>
-/// <param name="obj">The object.</param>
-/// <param name="at">The version that the changes stand on.</param>
+/// <param name="obj">The private object.</param>
+/// <param name="at">The version that the changes are based on.</param>
 internal sealed class LateTexts(SealedObject obj, DagVersion at)
 {
     private readonly RightsJudge _judge = obj.JudgeFrom(at);
     private readonly DagLog _log = obj.Scope.Log;
 
-    /// <summary>The changes of each entry to write. The last entry undoes the removals; earlier ones have what does not fit into it.</summary>
-    /// <param name="removals">Entries that have removed members or closed links.</param>
-    /// <param name="why">The reason, if the answer is null.</param>
+    /// <summary>Returns the changes of each entry to write, or null if the texts cannot be restored.</summary>
+    /// <remarks>The last entry undoes the removals. Earlier entries hold the changes that do not fit into it.</remarks>
+    /// <param name="removals">The entries that removed members or closed links.</param>
+    /// <param name="why">The reason, if the result is null.</param>
     public IReadOnlyList<Change[]>? Plan(IReadOnlyList<ContentHash> removals, out string? why)
     {
         why = removals.Count is 0 or > RemovalsMax ? $"name 1 to {RemovalsMax} removals" : removals.Select(WhyNoRemoval).FirstOrDefault(not => not is not null);
@@ -48,34 +51,35 @@ internal sealed class LateTexts(SealedObject obj, DagVersion at)
         return _judge.Counts(entry) ? null : $"entry {removal} does not count, so it keeps no text out";
     }
 
-    // The person keeps the present right, whatever the undone removal had covered.
+    // Returns the change that limits a person to their present right, whichever rights the undone removal had taken.
     private IEnumerable<Change> Keeping(string person) =>
         _judge.OfPerson(person, at) is < Right.Manage and var right ? [new Change.Takes(person, right + 1)] : [];
 
     private IEnumerable<Card> VoidJoins(string link) =>
         obj.Within(at, SealedTags.Joined, link).Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!.Card);
 
-    // A removed manager can have let in anybody beside the removal.
+    // Returns a person's void changes of rights. A removed manager may have admitted anybody concurrently with the removal.
     private IEnumerable<int> VoidDecisions(string person) => obj.Within(at, SealedTags.Brought, person).SelectMany(obj.CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct()
         .SelectMany(device => obj.Within(at, SealedTags.Author, device)).Intersect(obj.Within(at, SealedTags.Plain.Key, SealedTags.Plain.Value))
         .Where(entry => obj.EntryAt(entry).Content is null && obj.JoinIn(entry) is null && !_judge.Counts(entry) && !_judge.IsUndone(entry));
 
-    // Rights are taken from people, so the late device of somebody who reads would come back.
+    // Rights are taken from people, not from devices. So if a current reader's device joined too late, undoing the removal would admit that device.
     private string? WhyNotKeptOut(Card card)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
         if (_judge.OfPerson(person, at) < Right.Read || new Roster(obj, at).IsStruck(card)) return null;
-        if (obj.Within(at, SealedTags.Device, device).Count > 0) return null;   // its card decides, and no join
+        if (obj.Within(at, SealedTags.Device, device).Count > 0) return null;   // If the device has a card, its join has no effect.
         return $"the device {device} of the member {person} came too late by an invitation, and would read from then on: add that device first";
     }
 
-    // An owner who undoes a void removal lets that person have keys again.
+    // Undoing a void removal would let the removed person receive keys again, so the plan is refused.
     private string? WhyNotUndone(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
         .Where(taking => _judge.OfPerson(taking.Person, at) >= Right.Read && Reader.IsBackByChance(obj, taking.Person, at))
         .Select(taking => $"{taking.Person} gets nothing new since a removed manager has removed them: add or remove that person first").FirstOrDefault();
 
-    // A person's strike voids the texts beside it, except beside that person's removal. So a removed member could date one back, and wait for the undo.
+    // A device revocation by its person voids the device's concurrent texts, unless it is concurrent with that person's removal.
+    // So a removed member could backdate a revocation, which would take effect once the removal is undone.
     private string? WhyTextsWouldGo(int removal)
     {
         var persons = obj.EntryAt(removal).Changes.OfType<Change.Takes>().Select(taking => taking.Person);

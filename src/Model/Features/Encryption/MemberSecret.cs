@@ -3,7 +3,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Secret of a person, a device or a link: 32 bytes, from which its signing key and its keys for boxes follow.</summary>
+/// <summary>The secret of a person, a device or an invitation link: 32 bytes, from which its signing key and its keys for boxes are derived.</summary>
 internal sealed class MemberSecret
 {
     private readonly byte[] _secret = new byte[SecretKey.SeedBytes];
@@ -15,19 +15,19 @@ internal sealed class MemberSecret
         Boxes = new([.. X25519.PublicKeyOf(Derive("x25519")), .. XWing.PublicKeyOf(Derive("xwing"))]);
     }
 
-    /// <summary>The key that signs.</summary>
+    /// <summary>The signing key.</summary>
     public SecretKey Signing { get; }
 
-    /// <summary>Whom the key is known as.</summary>
+    /// <summary>The key id of the signing key.</summary>
     public string Id => Signing.KeyId.ToString();
 
-    /// <summary>The public halves of the keys for boxes.</summary>
+    /// <summary>The public keys with which others encrypt epoch seeds for this holder.</summary>
     public BoxKeys Boxes { get; }
 
-    /// <summary>What follows from the secret for a purpose.</summary>
+    /// <summary>Derives a key for one purpose from the secret.</summary>
     public byte[] Derive(string label, params ReadOnlySpan<byte[]> data) => Derivation.Of(_secret, label, data);
 
-    /// <summary>The salt of an entry: no two have one, even if the random number comes twice.</summary>
+    /// <summary>Derives an entry's salt. Different entries get different salts, even if the random bytes repeat.</summary>
     public ContentHash SaltOf(ReadOnlySpan<byte> random, ReadOnlySpan<byte> entry) =>
         ContentHash.FromDigest(HMACSHA256.HashData(Derive("salt"), (byte[])[.. random, .. entry]));
 }

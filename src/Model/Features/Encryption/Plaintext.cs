@@ -5,16 +5,16 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Content of an entry before it is sealed, and after it is opened.</summary>
-/// <remarks>Lengths fall into classes, so that they tell little. Source: docs/protocol/private.md#keys.</remarks>
+/// <summary>Pads, encrypts and decrypts the content of an entry.</summary>
+/// <remarks>Contents are padded to a few size classes, so that their lengths reveal little. Source: docs/protocol/private.md#keys.</remarks>
 internal static class Plaintext
 {
-    /// <summary>Seals a text.</summary>
-    /// <param name="text">JSON, as payloads are sent.</param>
-    /// <param name="seed">Seed of the epoch.</param>
-    /// <param name="objectId">The object; all zero for its create entry.</param>
-    /// <param name="author">Who writes it.</param>
-    /// <param name="salt">The entry's.</param>
+    /// <summary>Encrypts a content, and returns the ciphertext in Base64.</summary>
+    /// <param name="text">The content, as JSON in the format in which payloads are sent.</param>
+    /// <param name="seed">The epoch's seed.</param>
+    /// <param name="objectId">The object's id, or all zeros for the create entry.</param>
+    /// <param name="author">The key id of the entry's author.</param>
+    /// <param name="salt">The entry's salt.</param>
     public static string Seal(ReadOnlySpan<byte> text, byte[] seed, ContentHash objectId, string author, ContentHash salt)
     {
         var plain = new byte[LengthFor(text.Length + HeadBytes)];
@@ -27,7 +27,7 @@ internal static class Plaintext
         return Convert.ToBase64String(box);
     }
 
-    /// <summary>Opens a ciphertext. Who has the right key and does not get a text knows that nobody gets one.</summary>
+    /// <summary>Decrypts a content. A ciphertext that is invalid under the epoch's verified key is invalid for every reader.</summary>
     public static Opened Open(string ciphertext, byte[] seed, ContentHash objectId, string author, ContentHash salt, [NotNullWhen(true)] out Literal.Map? said)
     {
         said = null;
@@ -47,7 +47,9 @@ internal static class Plaintext
         return Opened.Said;
     }
 
-    /// <summary>The least multiple of 32 with at most four significant binary digits that has room.</summary>
+    /// <summary>
+    /// Returns the padded length: the smallest multiple of 32 that has at most four significant binary digits and is at least the given length.
+    /// </summary>
     internal static int LengthFor(int bytes)
     {
         int digits = BitOperations.Log2((uint)Math.Max(bytes, 1));
@@ -58,23 +60,24 @@ internal static class Plaintext
     private static byte[] KeyFor(byte[] seed, ContentHash objectId, string author, ContentHash salt) =>
         Derivation.Of(Keyring.KeyOf(seed), "entry", objectId.ToBytes(), ContentHash.Parse(author).ToBytes(), salt.ToBytes());
 
-    /// <summary>Longest text that fits into an entry.</summary>
+    /// <summary>The maximum length of a content that fits into an entry, in bytes.</summary>
     public const int TextBytesMax = 720_896 - HeadBytes;
 
-    private const byte Version = 1;   // a later release raises it where an inner type takes more than now
+    private const byte Version = 1;   // A later release raises the version if an inner type accepts more operations than now.
     private const int HeadBytes = 5;
-    private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];   // every key seals one message
+    // A constant nonce is safe, because each key encrypts only one message.
+    private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 }
 
-/// <summary>Outcome of opening a ciphertext.</summary>
+/// <summary>The result of decrypting a content.</summary>
 internal enum Opened
 {
-    /// <summary>Nothing that anybody could read: it does nothing, for all.</summary>
+    /// <summary>The ciphertext holds no valid content, so every reader ignores the entry.</summary>
     Blank,
 
-    /// <summary>It is of a newer release, which may read it.</summary>
+    /// <summary>The content cannot be read yet: a newer release wrote it, or its key is missing.</summary>
     Newer,
 
-    /// <summary>A text.</summary>
+    /// <summary>The content was decrypted.</summary>
     Said,
 }

@@ -3,27 +3,27 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Keys under which a member seals and opens the presence of a private object, as its log stood at some time.</summary>
+/// <summary>The keys with which a member encrypts and decrypts the presence values of a private object, read from one version of its log.</summary>
 /// <remarks>
-/// Shape of a value: 8 bytes of the epoch's name, a nonce of 12 random bytes, the box. In the box: a length (2 bytes), JSON, zeros to a multiple of 128.
-/// Source: docs/protocol/presence.md#private-objects.
+/// An encrypted value has 8 bytes of the epoch's name, a random nonce of 12 bytes, and the ciphertext.
+/// The plaintext has a length of 2 bytes, the JSON, and zeros up to a multiple of 128 bytes. Source: docs/protocol/presence.md#private-objects.
 /// </remarks>
-/// <param name="Epochs">The epochs that only readers know. Values are sealed under the first. Without any, nothing is said or read.</param>
+/// <param name="Epochs">The epochs that only readers know. Values are encrypted with the first. If the list is empty, no value is sent or read.</param>
 internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)> Epochs)
 {
-    /// <summary>Higher for keys that were read from the log later.</summary>
+    /// <summary>A sequence number, which is higher for keys that were read from the log later.</summary>
     public long Number { get; init; }
 
-    /// <summary>Whether this member's next write would hand out keys: a new epoch is needed, or a reader lacks the present one.</summary>
+    /// <summary>True if this member's next write would distribute keys, because a new epoch is needed or a reader lacks the current one.</summary>
     public bool AreOwed { get; init; }
 
     public bool HasEpochsOf(PresenceKeys? other) => other?.Epochs.Select(epoch => epoch.Name).SequenceEqual(Epochs.Select(epoch => epoch.Name)) == true;
 
-    /// <summary>Seals a value; null without an epoch.</summary>
-    /// <param name="objectId">The object.</param>
-    /// <param name="state">Session and time of the state, as a frame has them.</param>
-    /// <param name="json">At most <see cref="JsonBytesMax"/> bytes.</param>
-    /// <param name="random">For the nonce. A session outlives its process, so its time alone could come twice.</param>
+    /// <summary>Encrypts a presence value. Returns null if there is no epoch.</summary>
+    /// <param name="objectId">The object's id.</param>
+    /// <param name="state">The session and time of the presence state, encoded as in a frame.</param>
+    /// <param name="json">The value, at most <see cref="JsonBytesMax"/> bytes.</param>
+    /// <param name="random">The source of the nonce. The time alone could repeat, because a session outlives its process.</param>
     public byte[]? Seal(ContentHash objectId, byte[] state, ReadOnlySpan<byte> json, IRandomSource random)
     {
         if (Epochs is not [var (name, key), ..]) return null;
@@ -38,7 +38,7 @@ internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)
         return value;
     }
 
-    /// <summary>The JSON in a value that a peer sent; null if it does not open. Never throws.</summary>
+    /// <summary>Decrypts a value that a peer sent, and returns its JSON. Returns null if decryption fails, and never throws.</summary>
     public byte[]? Open(ContentHash objectId, byte[] state, byte[] value)
     {
         if (value.Length < BoxAt + Step + SealedBox.Overhead) return null;
@@ -59,7 +59,7 @@ internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)
 
     public const int JsonBytesMax = 1024;
 
-    /// <summary>Length of the longest value, sealed.</summary>
+    /// <summary>The maximum length of an encrypted value, in bytes.</summary>
     public const int ValueBytesMax = BoxAt + JsonBytesMax + Step + SealedBox.Overhead;
 
     private const int NameBytes = 8, NonceBytes = 12, BoxAt = NameBytes + NonceBytes, LengthBytes = 2, Step = 128;

@@ -1,11 +1,11 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Somebody who is to have the keys: a device, an owner's own key, or an open link.</summary>
-/// <param name="Id">Key id.</param>
-/// <param name="Boxes">Its keys for boxes.</param>
+/// <summary>A recipient of epoch keys: a device, an owner's own key, or an open invitation link.</summary>
+/// <param name="Id">The reader's key id.</param>
+/// <param name="Boxes">The public keys with which epoch seeds are encrypted for the reader.</param>
 internal sealed record Reader(ContentHash Id, BoxKeys Boxes)
 {
-    /// <summary>Those at a version, as known there.</summary>
+    /// <summary>Returns the readers at a version, judged from that same version.</summary>
     public static IReadOnlyList<Reader> At(SealedObject obj, DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
@@ -20,7 +20,7 @@ internal sealed record Reader(ContentHash Id, BoxKeys Boxes)
         IEnumerable<string> Named(string key) => obj.Scope.TagsWithKey(key).Select(tag => tag.Value);
     }
 
-    /// <summary>A device as a reader; null if it is to have no keys.</summary>
+    /// <summary>Returns a device as a reader, or null if the device must not receive keys.</summary>
     public static Reader? OfDevice(SealedObject obj, string device, DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
@@ -29,10 +29,10 @@ internal sealed record Reader(ContentHash Id, BoxKeys Boxes)
         return new(ContentHash.Parse(device), obj.CardOf(device, at)!.Boxes);
     }
 
-    /// <summary>Whether somebody was sent away, and reads only because who did that has lost the right to it.</summary>
+    /// <summary>Returns true if a removed person has read access again only because the remover has lost the right to remove people.</summary>
     /// <remarks>
-    /// Nobody has decided that he reads what comes. One decision is enough, whatever is dated back after it: else who was sent away could shut out others
-    /// again and again. An owner who undoes that he was sent away has decided it, too.
+    /// Nobody has decided that such a person may read new contents, so the person gets no new keys. One later grant ends this state,
+    /// even if further removals are backdated. Otherwise a removed manager could exclude others again and again. An owner's undo of the removal also ends it.
     /// </remarks>
     public static bool IsBackByChance(SealedObject obj, string person, DagVersion at)
     {

@@ -1,20 +1,20 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Right of somebody in a private object; each has those before it.</summary>
+/// <summary>The right of a person or device in a private object. Each right includes the lower ones.</summary>
 internal enum Right
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No access.</summary>
     None,
 
-    /// <summary>Read what is written.</summary>
+    /// <summary>May read the contents.</summary>
     Read,
 
-    /// <summary>Write.</summary>
+    /// <summary>May write contents.</summary>
     Write,
 
-    /// <summary>Let others read and write, and take that from them.</summary>
+    /// <summary>May give and take the rights to read and write.</summary>
     Manage,
 
-    /// <summary>Everything, for ever.</summary>
+    /// <summary>May do everything, permanently.</summary>
     Own,
 }

@@ -1,23 +1,25 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Judge of who may do what in a private object, from one version.</summary>
+/// <summary>Evaluates the rights in a private object, as judged from one version.</summary>
 /// <remarks>
-/// Rights go one way: who manages is decided by owners alone, who reads and writes by those who manage. So no two people can void one another, and an
-/// answer rests on two others at most. Source: docs/protocol/private.md#rights.
+/// Rights flow in one direction: only owners appoint managers, and managers appoint readers and writers. So two people can never void each other's changes,
+/// and an answer depends on at most two further levels. Source: docs/protocol/private.md#rights.
 /// </remarks>
 internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly Dictionary<(int Entry, Right Right), bool> _counts = [];
 
-    /// <summary>The version that is judged from.</summary>
+    /// <summary>The version from which rights are judged.</summary>
     public DagVersion From { get; } = from;
 
-    /// <summary>Whether anything was taken from anybody: else all counts that was admitted.</summary>
+    /// <summary>
+    /// True if the version has any entry that takes a right, revokes a device, closes a link or undoes an entry. Otherwise every admitted entry counts.
+    /// </summary>
     public bool IsDecided { get; } = Takings.Any(key => obj.Scope.Log.EntriesBetween(DagVersion.Empty, from, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key))
         .Count > 0);
 
-    /// <summary>What a key may do at a version: a device, or an owner's own.</summary>
+    /// <summary>Returns the right that a device, or an owner's own key, has at a version.</summary>
     public Right Of(string key, DagVersion at)
     {
         if (obj.Owners.ContainsKey(key)) return Right.Own;
@@ -26,7 +28,9 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
         return right < limit ? right : limit;
     }
 
-    /// <summary>Whether an entry's author could say at its place what it says. Cards, strikes and keys always count.</summary>
+    /// <summary>
+    /// Returns true if the entry is not void: its author had the needed right at the entry's version. Cards, device revocations and keys always count.
+    /// </summary>
     public bool Counts(int entry) => entry == 0 || obj.EntryAt(entry) switch
     {
         { Content: not null } said => Of(said.Author, _log.VersionOf(entry)) >= Right.Write,
@@ -34,7 +38,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
         { Changes: var changes } => changes.All(change => change is Change.Brings or Change.Strikes) || IsByManager(entry),
     };
 
-    /// <summary>What a person may do at a version.</summary>
+    /// <summary>Returns the right that a person has at a version.</summary>
     public Right OfPerson(string person, DagVersion at)
     {
         if (obj.Owners.ContainsKey(person)) return Right.Own;
@@ -42,14 +46,16 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
         return Right.None;
     }
 
-    /// <summary>Whose a device is at a version, and how much it may at most: as much as the person, or what the link gave by which it came. Null if it is
-    /// nobody's.</summary>
+    /// <summary>
+    /// Returns the person that a device belongs to at a version, and the upper limit of the device's right. Returns null if it belongs to nobody.
+    /// </summary>
+    /// <remarks>A device with a card has all rights of its person. A device that only joined by a link has at most the link's right.</remarks>
     public (string Person, Right Limit)? DeviceOf(string device, DagVersion at)
     {
         string[] persons = [.. obj.Within(at, SealedTags.Device, device).SelectMany(obj.CardsIn).Where(card => card.Device.KeyId.ToString() == device)
             .Select(card => card.Person.KeyId.ToString()).Distinct()];
         if (persons.Length > 0) return persons is [var person] && !IsStruck(device, person, at) ? (person, Right.Own)
-            : null;   // of two persons' device nobody knows whose it is
+            : null;   // A device that two people claim belongs to nobody.
         var joins = obj.Within(at, SealedTags.Guest, device).Where(entry => IsOpen(obj.JoinIn(entry)!.Link, _log.VersionOf(entry)))
             .Select(entry => obj.JoinIn(entry)!).ToLookup(join => join.Card.Person.KeyId.ToString());
         if (joins.Count != 1) return null;
@@ -57,46 +63,49 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
         return IsStruck(device, only.Key, at) ? null : (only.Key, only.Max(join => join.Right));
     }
 
-    // Anybody can bring an old strike to an old place. What was written beside it is void only if the person's own key has brought it, and no owner has sent
-    // him away there.
+    // Anybody can replay an old revocation at an old version.
+    // So a revocation voids concurrent entries only if the person's own key wrote its entry, and no owner took a right from that person concurrently.
     private bool IsStruck(string device, string person, DagVersion at)
     {
         string struck = SealedTags.StruckBy(device, person);
         return obj.Within(at, SealedTags.Struck, struck).Count > 0 || Beside(at, SealedTags.Struck, struck, IsByPerson);
 
-        // Words typed into a device that was months behind would take these months: an owner's own key can undo that, for what has come by then.
-        // Whoever has the lost device may go on writing.
+        // A recovery phrase typed into a device that is months behind would void those months.
+        // So an owner's own key can undo that effect, but only for the entries in the undo's history, because the finder of the lost device
+        // may keep writing.
         bool IsByPerson(int entry) => obj.AuthorOf(entry) == person
             && !UndoingOf(entry).Any(undo => obj.Owners.ContainsKey(obj.AuthorOf(undo)) && _log.Includes(_log.VersionOf(undo), at))
             && !Beside(_log.VersionOf(entry), SealedTags.TakenOf(Right.Manage), person, taking => IsByOwner(taking) && !IsUndone(taking));
     }
 
-    /// <summary>Whether a link is open at a version: whoever has it may come in, and reads.</summary>
+    /// <summary>Returns true if an invitation link is open at a version, so that its holders may join and read.</summary>
     public bool IsOpen(string link, DagVersion at) => OpeningOf(link, at) is not null;
 
-    /// <summary>A link as it is open at a version; null if it is not. Who was sent away can have said other terms.</summary>
+    /// <summary>
+    /// Returns the terms of a link at a version, or null if it is not open. Void openings are skipped, because a removed manager may have set other terms.
+    /// </summary>
     public Change.Opens? Open(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? obj.OpeningIn(entry, link) : null;
 
-    /// <summary>The entry by which it is open.</summary>
+    /// <summary>Returns the entry that opened a link, or null if the link is not open at the version.</summary>
     public int? OpeningOf(string link, DagVersion at)
     {
-        // Opened twice, apart, nobody knows on which terms.
+        // A link that was opened twice concurrently counts as closed, because its terms are ambiguous.
         if (obj.Within(at, SealedTags.Link, link).Where(IsByManager).Take(2).ToArray() is not [var opening]) return null;
         bool isClosed = obj.Within(at, SealedTags.Closed, link).Any(IsByManager) || Beside(at, SealedTags.Closed, link, IsByManager);
         return isClosed ? null : opening;
     }
 
-    // An entry is judged at its own version: what is beside it is beside that, however many predecessors it has.
+    // Judge the entry at its own version, not at its predecessors, so that "concurrent" means the same for any number of predecessors.
     private bool IsByManager(int entry) => Manages(obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry);
 
     private bool IsLetIn(int entry, Change.Joins join) => IsOpen(join.Link, _log.VersionOf(entry)) && !IsUndone(entry);
 
-    /// <summary>Whether an owner has said that what an entry changed was never said.</summary>
+    /// <summary>Returns true if an owner has undone the entry's changes.</summary>
     public bool IsUndone(int entry) => UndoingOf(entry).Any(IsByOwner);
 
     private IReadOnlyList<int> UndoingOf(int entry) => obj.Within(From, SealedTags.Undone, _log.HashOf(entry).ToString());
 
-    // Asked of authors: rests on what owners and persons have signed, and on nothing else.
+    // Checks an author's right to manage. The answer depends only on statements that owners and persons have signed.
     private bool Manages(string key, DagVersion at)
     {
         if (obj.Owners.ContainsKey(key)) return true;
@@ -106,7 +115,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 
     private string? DeviceOfCard(string key, DagVersion at) => obj.Within(at, SealedTags.Device, key).Count > 0 ? DeviceOf(key, at)?.Person : null;
 
-    // docs/protocol/private.md#rights: the steps.
+    // Follows the steps in docs/protocol/private.md#rights.
     private bool Has(string person, Right right, DagVersion at)
     {
         var said = Filter(SealedTags.RightOf(right), person);
@@ -143,7 +152,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 
     private TagFilter Filter(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
 
-    /// <summary>Tag keys of the entries by which something can become void.</summary>
+    /// <summary>The tag keys of the entries that can make other entries void.</summary>
     public static readonly string[] Takings = [SealedTags.Closed, SealedTags.Struck, SealedTags.Undone, SealedTags.TakenOf(Right.Read),
         SealedTags.TakenOf(Right.Write), SealedTags.TakenOf(Right.Manage)];
 }

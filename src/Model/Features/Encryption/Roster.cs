@@ -1,8 +1,8 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>People, devices and links of a private object at one version: the meaning of a key, and the guests that a manager has to look at.</summary>
-/// <remarks>No verdict on an entry depends on it. Source: docs/sharing.md#invitations.</remarks>
-/// <param name="obj">The object.</param>
+/// <summary>Lists the people, devices and invitation links of a private object at one version, and the guests that need a manager's decision.</summary>
+/// <remarks>A guest is a person who joined by a link. Entry validation does not depend on this class. Source: docs/sharing.md#invitations.</remarks>
+/// <param name="obj">The private object.</param>
 /// <param name="at">The version.</param>
 internal sealed class Roster(SealedObject obj, DagVersion at)
 {
@@ -11,7 +11,7 @@ internal sealed class Roster(SealedObject obj, DagVersion at)
     /// <summary>All links that were ever opened, in the order of their key ids.</summary>
     public IEnumerable<Link> Links => Named(SealedTags.Link).Select(LinkOf).OfType<Link>();
 
-    /// <summary>A link; null if the key is none.</summary>
+    /// <summary>Returns the link with the given key id, or null if there is no such link.</summary>
     public Link? LinkOf(string key)
     {
         if (obj.Within(at, SealedTags.Link, key) is not [var first, ..]) return null;
@@ -20,43 +20,45 @@ internal sealed class Roster(SealedObject obj, DagVersion at)
         return new(obj.OpeningIn(opening, key)!, obj.AuthorOf(opening), open is not null, obj.Within(at, SealedTags.Joined, key));
     }
 
-    /// <summary>The open links that a manager's device closes by itself.</summary>
+    /// <summary>The open links that a manager's device closes automatically.</summary>
     public IEnumerable<Link> Spent => Links.Where(link => link.IsOpen && IsSpent(link));
 
-    /// <summary>The people whom a link has let in.</summary>
+    /// <summary>Returns the people who joined by a link, without void joins.</summary>
     public IReadOnlyList<string> GuestsOf(Link link) => [.. link.Joins.Where(_judge.Counts).Select(PersonIn).Distinct()];
 
-    /// <summary>The members who came by a link that let in more people than it was for, until a manager adds or removes each.</summary>
-    /// <remarks>The log cannot tell who was first: anybody can claim an earlier place.</remarks>
+    /// <summary>
+    /// The members who joined by a link that admitted more people than it allows. Each is listed until a manager adds or removes that member.
+    /// </summary>
+    /// <remarks>The log cannot show which guest joined first, because anybody can base an entry on an earlier version.</remarks>
     public IReadOnlySet<string> Extras => Links.Where(link => link.Joins.Count > link.Terms.Uses).SelectMany(TooMany)
         .Where(person => Reads(person) && !IsAdded(person)).ToHashSet();
 
-    /// <summary>The joins of guests who are out because their link was closed elsewhere meanwhile, until a manager adds or removes each.</summary>
+    /// <summary>The joins that are void because their link was closed concurrently. Each is listed until a manager adds or removes the guest.</summary>
     public IEnumerable<Change.Joins> Late => Links.Where(link => !link.IsOpen && WasOpen(link)).SelectMany(link => link.Joins)
         .Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!).Where(join => IsUndecided(join.Card));
 
-    /// <summary>Whether a manager has given a person a right, apart from any link.</summary>
+    /// <summary>Returns true if a manager has given the person a right directly, not through a link.</summary>
     public bool IsAdded(string person) => Givings(person).Any(entry => obj.JoinIn(entry) is null && _judge.Counts(entry));
 
-    /// <summary>Whether the person on a card has removed its device.</summary>
+    /// <summary>Returns true if the person on the card has revoked the card's device.</summary>
     public bool IsStruck(Card card) => Has(SealedTags.Struck, SealedTags.StruckBy(card.Device.KeyId.ToString(), card.Person.KeyId.ToString()));
 
-    /// <summary>The joins by which a person, or one device, has come. Those of removed devices are left out.</summary>
+    /// <summary>Returns the joins of a person or of one device, without the joins of revoked devices.</summary>
     public IEnumerable<Change.Joins> JoinsOf(string key) => obj.Within(at, SealedTags.Person, key).Concat(obj.Within(at, SealedTags.Guest, key))
         .Select(obj.JoinIn).OfType<Change.Joins>().Where(join => !IsStruck(join.Card));
 
-    /// <summary>The person whom a key stands for: a member, a former member or a guest, or the owner of such a device. Null for any other key.</summary>
+    /// <summary>Returns the person for the key id of a member, former member or guest, or of one of their devices. Returns null for any other key.</summary>
     public string? PersonOf(string key)
     {
         if (Reads(key)) return key;
         if (_judge.DeviceOf(key, at) is var (person, _)) return person;
-        // A taking proves nothing: it can name any key.
+        // A change that takes a right does not prove that the key is a person, because it can name any key.
         if (Has(SealedTags.Person, key) || Givings(key).Any()) return key;
         if (Has(SealedTags.Device, key)) return null;
         return JoinsOf(key).Select(join => join.Card.Person.KeyId.ToString()).Distinct().ToArray() is [var guest] ? guest : null;
     }
 
-    /// <summary>A sentence that says whose a key is.</summary>
+    /// <summary>Returns a sentence for users that says which person, device or invitation a key id belongs to.</summary>
     public string Describe(string key)
     {
         if (PersonOf(key) is { } person) return person == key ? $"{key} is a person" : $"{key} is a device of {person}";
@@ -65,14 +67,15 @@ internal sealed class Roster(SealedObject obj, DagVersion at)
         return IsStruck(card) ? $"{key} is a device that {card.Person.KeyId} has removed" : $"{key} is a device that two people claim, so it reads nothing";
     }
 
-    // A link's key reads, and lets in whoever has seen it: a thief, a removed guest, or somebody who claims to have come first.
+    // An open link gives access to anybody who has seen it: a thief, a removed guest, or somebody who backdates a join.
+    // So a link is closed once it is used up, its creator no longer manages, or one of its guests has lost access.
     private bool IsSpent(Link link) => link.Joins.Count >= link.Terms.Uses
         || _judge.Of(link.Maker, at) < Right.Manage
         || link.Joins.Any(entry => _judge.Of(obj.AuthorOf(entry), at) < Right.Read);
 
     private IReadOnlyList<string> TooMany(Link link) => GuestsOf(link) is var guests && guests.Count > link.Terms.Uses ? guests : [];
 
-    // A link of a removed manager, or one that an owner has undone, was never meant to let anybody in.
+    // A link that a removed manager opened, or that an owner has undone, was never meant to admit anybody.
     private bool WasOpen(Link link) => obj.Within(at, SealedTags.Link, link.Id).Any(_judge.Counts);
 
     private bool IsUndecided(Card card)
@@ -92,14 +95,14 @@ internal sealed class Roster(SealedObject obj, DagVersion at)
 
     private IEnumerable<string> Named(string key) => obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct().Order(StringComparer.Ordinal);
 
-    /// <summary>A link that was opened.</summary>
-    /// <param name="Terms">Its opening.</param>
-    /// <param name="Maker">The device that has opened it.</param>
-    /// <param name="IsOpen">False once it is closed, or its opening is void.</param>
-    /// <param name="Joins">The entries by which somebody came, void ones included.</param>
+    /// <summary>An invitation link that was opened at some time.</summary>
+    /// <param name="Terms">The change that opened the link.</param>
+    /// <param name="Maker">The key id of the device that opened the link.</param>
+    /// <param name="IsOpen">False if the link is closed, or its opening is void.</param>
+    /// <param name="Joins">The entries in which guests joined by the link, including void entries.</param>
     public sealed record Link(Change.Opens Terms, string Maker, bool IsOpen, IReadOnlyList<int> Joins)
     {
-        /// <summary>Its key id.</summary>
+        /// <summary>The link's key id.</summary>
         public string Id => Terms.Id;
     }
 }

@@ -5,24 +5,24 @@ using Managed = Org.BouncyCastle.Crypto.Modes.ChaCha20Poly1305;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>ChaCha20-Poly1305 under one key, without associated data: a box is the ciphertext, followed by its tag.</summary>
+/// <summary>ChaCha20-Poly1305 encryption with one key and no associated data. A box is the ciphertext, followed by its authentication tag.</summary>
 /// <remarks>
-/// The system's own, or BouncyCastle's where it has none, such as Windows 10. Both make the same bytes. A box and its message may lie at the
-/// start of the same memory. Not safe for use by two threads at once. Source: RFC 8439.
+/// Uses the operating system's cipher. Where there is none, as on Windows 10, it uses an installed host cipher or BouncyCastle. All produce the same bytes.
+/// A box and its message may start at the same memory address. Not thread-safe. Source: RFC 8439.
 /// </remarks>
 internal abstract class SealedBox : IDisposable
 {
-    /// <summary>By how much a box is longer than its message.</summary>
+    /// <summary>The number of bytes by which a box is longer than its message.</summary>
     public const int Overhead = 16;
 
-    /// <summary>The best that this system has.</summary>
+    /// <summary>Creates a cipher for the key, with the best implementation that this system has.</summary>
     public static SealedBox Under(byte[] key) =>
         ChaCha20Poly1305.IsSupported ? new OfTheSystem(key) : HostCrypto.Installed is { } host ? new OfTheHost(host, key) : new OfBouncyCastle(key);
 
-    /// <summary>Seals a message into a box of its length and <see cref="Overhead"/>. Each nonce once.</summary>
+    /// <summary>Encrypts a message into a box, which must be <see cref="Overhead"/> bytes longer. Never use a nonce twice.</summary>
     public abstract void Seal(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box);
 
-    /// <summary>Opens a box; false, with nothing in the message, if it was not sealed so.</summary>
+    /// <summary>Decrypts a box. Returns false and clears the message if authentication fails.</summary>
     public abstract bool TryOpen(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message);
 
     public virtual void Dispose()
@@ -90,7 +90,7 @@ internal abstract class SealedBox : IDisposable
             }
             catch (InvalidCipherTextException)
             {
-                message.Clear();   // it deciphers before it has seen the tag
+                message.Clear();   // BouncyCastle writes plaintext before it verifies the tag.
                 return false;
             }
         }

@@ -2,20 +2,20 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Entry of a private object: the parts that everybody reads, and the ciphertext.</summary>
-/// <param name="Author">Key id of who signed it.</param>
-/// <param name="Salt">What makes its keys its own.</param>
-/// <param name="Changes">What it changes about who may do what.</param>
-/// <param name="Keys">Keys that it hands out; null for none.</param>
-/// <param name="Needs">Epochs whose keys the author lacks.</param>
-/// <param name="Content">What only members read; null for nothing.</param>
+/// <summary>A parsed entry of a private object: its unencrypted parts and its ciphertext.</summary>
+/// <param name="Author">The key id of the signer.</param>
+/// <param name="Salt">The salt, which makes the entry's derived keys unique.</param>
+/// <param name="Changes">The changes to members, devices, links and rights.</param>
+/// <param name="Keys">The key boxes that the entry distributes, or null.</param>
+/// <param name="Needs">The epochs whose keys the author requests.</param>
+/// <param name="Content">The encrypted content, or null.</param>
 internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyList<Change> Changes, EpochKeys? Keys, IReadOnlyList<ContentHash> Needs,
     SealedContent? Content)
 {
-    /// <summary>Reads what a peer sent; null and the reason if it is no entry.</summary>
+    /// <summary>Parses a payload that a peer sent. Returns null if it is invalid.</summary>
     /// <param name="payload">The payload.</param>
-    /// <param name="isJudged">Whether it is in the log already, so that what is signed in it is known to be good.</param>
-    /// <param name="why">The reason.</param>
+    /// <param name="isJudged">True if the payload is already in the log, so that its format and inner signatures need no second check.</param>
+    /// <param name="why">The reason, if the result is null.</param>
     public static SealedEntry? Read(Literal.Map payload, bool isJudged, out Reject why)
     {
         var format = payload.Text("action") == "create" ? CreateFormat : Format;
@@ -39,16 +39,16 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
             [.. PayloadFormat.Texts(payload["need"]).Select(need => ContentHash.Parse(need))], content);
     }
 
-    /// <summary>Most changes of one entry.</summary>
+    /// <summary>The maximum number of changes in one entry.</summary>
     public const int ChangesMax = 64;
 
-    /// <summary>Most epochs that one entry says it needs.</summary>
+    /// <summary>The maximum number of epochs whose keys one entry requests.</summary>
     public const int NeedsMax = 16;
 
-    /// <summary>Most owners.</summary>
+    /// <summary>The maximum number of owners of an object.</summary>
     public const int OwnersMax = 8;
 
-    private const int TextUnitsMax = 961_300;   // the longest ciphertext in Base64
+    private const int TextUnitsMax = 961_300;   // This is enough for the longest ciphertext in Base64.
 
     private static readonly PayloadFormat ContentFormat = new(("epoch", true, PayloadFormat.Hash), ("text", true, PayloadFormat.Text(TextUnitsMax)));
 
@@ -74,7 +74,7 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
     ]);
 }
 
-/// <summary>Ciphertext of an entry.</summary>
-/// <param name="Epoch">Name of the epoch that it is under.</param>
+/// <summary>The encrypted content of an entry.</summary>
+/// <param name="Epoch">The name of the epoch whose key encrypts the content.</param>
 /// <param name="Text">The ciphertext in Base64.</param>
 internal sealed record SealedContent(ContentHash Epoch, string Text);

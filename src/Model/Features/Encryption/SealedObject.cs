@@ -4,8 +4,11 @@ using Hhs.Model.Types.Opaque;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>One private object as everybody sees it: who may do what, and ciphertext.</summary>
-/// <remarks>Entries are judged by who wrote them. Whether those who read have the keys is seen to by who writes. Source: docs/protocol/private.md.</remarks>
+/// <summary>A private (end-to-end encrypted) object as every peer sees it without keys: its members, their rights, and ciphertext.</summary>
+/// <remarks>
+/// Entries are validated by their authors' signatures and rights. Validation does not check that readers have the keys: writers ensure that.
+/// Source: docs/protocol/private.md.
+/// </remarks>
 internal sealed class SealedObject : ReplicatedObject
 {
     private readonly Literal.Map _create;
@@ -22,7 +25,7 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>The owners by key id.</summary>
     public IReadOnlyDictionary<string, Owner> Owners { get; }
 
-    internal override bool TellsState => false;   // the hash of a small state can be guessed
+    internal override bool TellsState => false;   // A state hash would leak the contents, because a small state can be guessed.
 
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at)
@@ -35,7 +38,7 @@ internal sealed class SealedObject : ReplicatedObject
         return new ChangeRules(this, at).WhyNot(entry) is { } refusal ? Invalid(refusal) : Verdict.Valid;
     }
 
-    /// <summary>What is wrong with a create payload; null if nothing is.</summary>
+    /// <summary>Returns the reason why a create payload is invalid, or null if it is valid.</summary>
     internal static Reject? CheckCreate(Literal literal)
     {
         if (literal is not Literal.Map create || create.Text("action") != "create") return Invalid("an object begins with its create payload");
@@ -51,15 +54,15 @@ internal sealed class SealedObject : ReplicatedObject
         return author.TryVerify(TextOfCreate(create), signature, out why) ? null : why;
     }
 
-    /// <summary>What the author of a create payload signs: the object has no id yet.</summary>
+    /// <summary>Returns the bytes that the author of a create payload signs. The object id in them is empty, because the object has no id yet.</summary>
     internal static byte[] TextOfCreate(Literal.Map create) => CanonicalJson.Write(Literal.Map.Of(
         ("object", ""), ("payload", create.Without(SignedPayload.Signature)), ("prevEntryHashes", Literal.Map.Empty), ("protocol", "hhs-actors/v1"),
             ("type", SealedType.Id)));
 
-    /// <summary>Who may do what, as judged from a version.</summary>
+    /// <summary>Returns the evaluator of rights, as judged from a version.</summary>
     public RightsJudge JudgeFrom(DagVersion from)
     {
-        // Nothing but what is plain changes it, so one judge is enough for all the contents in a row.
+        // Encrypted contents never change rights, so consecutive content entries share one evaluator.
         var cover = Scope.Log.VersionOf([.. Scope.Log.Cover(from, PlainEntries)]);
         int at = _judges.FindIndex(judge => judge.From.Tips.SequenceEqual(cover.Tips));
         var found = at < 0 ? new RightsJudge(this, cover) : _judges[at];
@@ -69,7 +72,7 @@ internal sealed class SealedObject : ReplicatedObject
         return found;
     }
 
-    /// <summary>What an entry says in plain.</summary>
+    /// <summary>Returns the parsed entry with the given number. Its content stays encrypted.</summary>
     public SealedEntry EntryAt(int entry)
     {
         if (_entries.TryGetValue(entry, out var said)) return said;
@@ -77,41 +80,42 @@ internal sealed class SealedObject : ReplicatedObject
         return _entries[entry] = SealedEntry.Read(Scope.PayloadOf(entry), isJudged: true, out var why) ?? throw new InvalidDataException(why.Detail);
     }
 
-    /// <summary>Key id of who wrote an entry.</summary>
+    /// <summary>Returns the key id of an entry's author.</summary>
     public string AuthorOf(int entry) => Scope.TagsOf(entry, SealedTags.Author).First().Value;
 
-    /// <summary>Whether a device has ever come in: no other one is a member's.</summary>
+    /// <summary>Returns true if the device was ever added or has ever joined. No other device can belong to a member.</summary>
     public bool Knows(string device) =>
         ((string[])[SealedTags.Device, SealedTags.Guest]).Any(key => Within(Scope.Log.FrontierVersion, key, device).Count > 0);
 
-    /// <summary>The join that an entry is; null if it is none.</summary>
+    /// <summary>Returns the join in an entry, or null if the entry is not a join.</summary>
     public Change.Joins? JoinIn(int entry) => Scope.TagsOf(entry, SealedTags.Guest).Any() ? (Change.Joins)EntryAt(entry).Changes[0] : null;
 
-    /// <summary>The cards that an entry has.</summary>
+    /// <summary>Returns the device cards in an entry, including the card of a join.</summary>
     public IEnumerable<Card> CardsIn(int entry) => EntryAt(entry).Changes.Select(CardIn).OfType<Card>();
 
-    /// <summary>A device's card in a history; null if it has none.</summary>
+    /// <summary>Returns a device's card in the history of a version, or null if there is none.</summary>
     public Card? CardOf(string device, DagVersion at) => Within(at, SealedTags.Device, device).Concat(Within(at, SealedTags.Guest, device))
         .SelectMany(CardsIn).FirstOrDefault(card => card.Device.KeyId.ToString() == device);
 
-    /// <summary>A link as an entry has opened it.</summary>
+    /// <summary>Returns the change in an entry that opens the given link, or null if there is none.</summary>
     public Change.Opens? OpeningIn(int entry, string id) => EntryAt(entry).Changes.OfType<Change.Opens>().FirstOrDefault(link => link.Id == id);
 
-    /// <summary>The key ids in the log that begin as a box says. Mostly it is one.</summary>
+    /// <summary>Returns the key ids in the log that begin with a box's four-byte hint. Usually there is one.</summary>
     public IEnumerable<ContentHash> NamedBy(uint hint)
     {
         if (_namedUpTo.Count != Scope.Log.Count) NameNewKeys();
         return _named.GetValueOrDefault(hint) ?? [];
     }
 
-    /// <summary>The devices on a person's cards in a history, whoever's they are by now.</summary>
+    /// <summary>Returns the devices on a person's cards in the history of a version, including devices that no longer belong to the person.</summary>
     public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => Within(at, SealedTags.Person, person).SelectMany(CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct();
 
-    /// <summary>A version of at most so many tips, for who writes on more than an entry may name: it has what was taken from whom, then what counts.</summary>
+    /// <summary>Reduces a version that has more heads than an entry may name as predecessors.</summary>
+    /// <remarks>Entries that take rights away come first, then the author's last entry, then heads that are not void.</remarks>
     /// <param name="at">The version.</param>
-    /// <param name="most">How many.</param>
-    /// <param name="own">The author's last entry.</param>
+    /// <param name="most">The maximum number of heads in the result.</param>
+    /// <param name="own">The number of the author's last entry.</param>
     public DagVersion Fewer(DagVersion at, int most, int own)
     {
         var judge = JudgeFrom(at);
@@ -121,7 +125,7 @@ internal sealed class SealedObject : ReplicatedObject
         return Scope.Log.MinimalVersionOf(takings.Tips.ToArray().Take(most / 2).Concat(tips).Distinct().Take(most));
     }
 
-    /// <summary>The entries of a history that have a tag, each after those before it.</summary>
+    /// <summary>Returns the entries in the history of a version that have the given tag, in topological order.</summary>
     public IReadOnlyList<int> Within(DagVersion at, string key, string value) =>
         Scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.Of(Scope.Tag(key, value)));
 
@@ -177,7 +181,7 @@ internal sealed class SealedObject : ReplicatedObject
     private static IEnumerable<Tag> RightsUpTo(Right right, string person) =>
         Enumerable.Range(1, (int)right).Select(each => new Tag(SealedTags.RightOf((Right)each), person));
 
-    // Of an owner, a device with a card, or a person whose card is here, be it in this very entry.
+    // Returns the author's public key. The author can be an owner, or the device or person on a card in the history or in this entry.
     private PublicKey? KeyOf(SealedEntry entry, DagVersion at) => Owners.GetValueOrDefault(entry.Author)?.Person ?? CardOf(entry.Author, at)?.Device
         ?? Within(at, SealedTags.Person, entry.Author).Take(1).SelectMany(CardsIn).Concat(entry.Changes.Select(CardIn).OfType<Card>())
             .SelectMany(card => new[] { card.Device, card.Person }).FirstOrDefault(key => key.KeyId.ToString() == entry.Author);

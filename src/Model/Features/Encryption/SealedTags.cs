@@ -1,53 +1,55 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Index keys of a private object's entries: of what is plain alone.</summary>
+/// <summary>The tag keys by which a private object's entries are indexed. Tags describe only the unencrypted parts of an entry.</summary>
 internal static class SealedTags
 {
-    /// <summary>Key id of the author.</summary>
+    /// <summary>The key of the tag that names the entry's author.</summary>
     public const string Author = "by";
 
-    /// <summary>A device that a card brings in.</summary>
+    /// <summary>The key of the tag that names a device added by a card.</summary>
     public const string Device = "device";
 
-    /// <summary>A device that came in by a link.</summary>
+    /// <summary>The key of the tag that names a device that joined by a link.</summary>
     public const string Guest = "guest";
 
-    /// <summary>A person with a card.</summary>
+    /// <summary>The key of the tag that names the person on a card, also in a join.</summary>
     public const string Person = "person";
 
-    /// <summary>A person who has brought a device, by a card of its own.</summary>
+    /// <summary>The key of the tag that names the person on a card that is not part of a join.</summary>
     public const string Brought = "brought";
 
-    /// <summary>A device that is not a person's any more, see <see cref="StruckBy"/>.</summary>
+    /// <summary>The key of the tag that names a revoked device. <see cref="StruckBy"/> gives its value.</summary>
     public const string Struck = "struck";
 
-    /// <summary>An entry whose changes never were.</summary>
+    /// <summary>The key of the tag that names an entry whose changes are undone.</summary>
     public const string Undone = "undone";
 
-    /// <summary>A link that is opened.</summary>
+    /// <summary>The key of the tag that names a link that the entry opens.</summary>
     public const string Link = "link";
 
-    /// <summary>A link that is closed.</summary>
+    /// <summary>The key of the tag that names a link that the entry closes.</summary>
     public const string Closed = "closed";
 
-    /// <summary>A link by which somebody came in.</summary>
+    /// <summary>The key of the tag that names the link by which a guest joins.</summary>
     public const string Joined = "joined";
 
-    /// <summary>An epoch of which keys are handed out.</summary>
+    /// <summary>The key of the tag that names the epoch whose key the entry distributes.</summary>
     public const string Epoch = "epoch";
 
-    /// <summary>An epoch whose key somebody lacks.</summary>
+    /// <summary>The key of the tag that names an epoch whose key the author requests.</summary>
     public const string Needed = "needed";
 
-    /// <summary>On every entry by which it can change who reads, or has which key.</summary>
+    /// <summary>The tag of every entry that has changes of rights, key boxes or key requests.</summary>
     public static readonly Tag Plain = new("plain", "t");
 
-    /// <summary>Value for a device and the person who has struck it: others can say what they like.</summary>
+    /// <summary>
+    /// Returns the tag value for a revoked device. It includes the revoking person, because anybody can revoke a device that is not theirs.
+    /// </summary>
     public static string StruckBy(string device, string person) => $"{device} {person}";
 
-    /// <summary>A person to whom a right is given, or from whom it is taken.</summary>
+    /// <summary>Returns the key of the tag that names a person who gains or loses the right.</summary>
     public static string RightOf(Right right) => Change.NameOf(right);
 
-    /// <summary>A person from whom a right is taken.</summary>
+    /// <summary>Returns the key of the tag that names a person who loses the right.</summary>
     public static string TakenOf(Right right) => $"{Change.NameOf(right)}-taken";
 }

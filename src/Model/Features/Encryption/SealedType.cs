@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Private objects, <c>hhs-actors/sealed_v1</c>: everybody can store and pass them on, and only members read them.</summary>
+/// <summary>The type of private objects, <c>hhs-actors/sealed_v1</c>. Any peer can store and forward them, but only members can decrypt them.</summary>
 /// <remarks>Source: docs/protocol/private.md.</remarks>
 internal sealed class SealedType : IReplicatedType
 {
@@ -10,7 +10,7 @@ internal sealed class SealedType : IReplicatedType
     /// <inheritdoc/>
     public string TypeId => Id;
 
-    /// <summary>False: who reads is said in a log of its own.</summary>
+    /// <summary>Always false, because a private object records its members in a log of its own.</summary>
     public bool CanBeNested => false;
 
     /// <inheritdoc/>

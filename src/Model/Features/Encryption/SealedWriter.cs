@@ -3,19 +3,19 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Writer of a private object: seals what a member says, and hands out keys on the way.</summary>
-/// <param name="obj">The object.</param>
-/// <param name="contents">What it says here.</param>
-/// <param name="keys">Which keys to use.</param>
-/// <param name="own">Who writes.</param>
+/// <summary>Builds the payloads of a private object: encrypts a member's operations, and adds key boxes for readers that lack the key.</summary>
+/// <param name="obj">The private object.</param>
+/// <param name="contents">The object's decrypted contents on this device.</param>
+/// <param name="keys">Chooses the epoch to encrypt with.</param>
+/// <param name="own">The author's secret.</param>
 internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeeper keys, MemberSecret own)
 {
-    /// <summary>A create payload of a private object.</summary>
-    /// <param name="inner">The create payload of what it is for its members.</param>
-    /// <param name="own">Who makes it: an owner, or one of his devices.</param>
-    /// <param name="owners">The owners, as <see cref="Owner.Make"/> has them.</param>
-    /// <param name="card">The device's card; null for an owner's own key.</param>
-    /// <param name="random">32 bytes that nobody can guess.</param>
+    /// <summary>Builds the signed create payload of a private object.</summary>
+    /// <param name="inner">The create payload of the inner object, which only members see.</param>
+    /// <param name="own">The secret of the author, which is an owner or an owner's device.</param>
+    /// <param name="owners">The owners, each as returned by <see cref="Owner.Make"/>.</param>
+    /// <param name="card">The device's card, or null if the author is an owner's own key.</param>
+    /// <param name="random">32 cryptographically random bytes.</param>
     public static Literal.Map Create(Literal.Map inner, MemberSecret own, IReadOnlyList<Literal.Map> owners, Card? card, ReadOnlySpan<byte> random)
     {
         byte[] text = JsonText.Write(Literal.Map.Of(("do", inner)));
@@ -33,7 +33,7 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
         return payload.With(SignedPayload.Signature, Convert.ToBase64String(own.Signing.Sign(SealedObject.TextOfCreate(payload))));
     }
 
-    /// <summary>Whether somebody at a version lacks a key that this member can give him, or has one that he is to lack.</summary>
+    /// <summary>Returns true if this member should distribute keys, because a reader lacks the current key or the key must be rotated.</summary>
     public bool IsToHandOut(DagVersion at)
     {
         if (contents.Object is null || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return false;
@@ -41,36 +41,39 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
         return epoch is null || missing.Count > 0;
     }
 
-    /// <summary>The entry that says something on top of a version, and whether it does: where many lack the key, some entries only hand it out.</summary>
-    /// <param name="operation">What members are to read; null for nothing.</param>
-    /// <param name="changes">What changes about who may do what; then nothing is said with it.</param>
-    /// <param name="at">What it stands on.</param>
-    /// <param name="random">32 bytes that nobody can guess.</param>
+    /// <summary>Builds the signed payload for an operation, or for changes of rights.</summary>
+    /// <remarks>
+    /// If the key boxes do not fit into one entry, the payload has only boxes and <c>IsSaid</c> is false. The caller then appends it and calls again.
+    /// </remarks>
+    /// <param name="operation">The operation to encrypt, or null for none.</param>
+    /// <param name="changes">The changes of rights. If there are any, the entry has no content.</param>
+    /// <param name="at">The version that the entry is based on.</param>
+    /// <param name="random">32 cryptographically random bytes.</param>
     public (Literal.Map Payload, bool IsSaid) Write(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)
     {
         if (operation is null) return Seal(null, changes, at, random);
         var text = Literal.Map.Of(("do", operation));
-        // Who could not open all of it says what he has seen.
+        // If some entries could not be decrypted, name the inner entries that the operation is based on.
         if (!contents.IsWhole(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
         return Seal(text, changes, at, random);
     }
 
-    /// <summary>The same for the note that the object goes on as another one.</summary>
+    /// <summary>Builds the payload of the encrypted note that this object has moved to another object. The result is as for <see cref="Write"/>.</summary>
     public (Literal.Map Payload, bool IsSaid) WriteMoved(ContentHash to, DagVersion at, ReadOnlySpan<byte> random) =>
         Seal(Literal.Map.Of(("moved", to.ToString())), [], at, random);
 
-    /// <summary>The entry that asks for keys.</summary>
+    /// <summary>Builds the payload that requests the keys of the given epochs.</summary>
     public Literal.Map Ask(IReadOnlyList<ContentHash> epochs, DagVersion at, ReadOnlySpan<byte> random)
     {
         var need = new Literal.Array([.. epochs.Select(epoch => (Literal)epoch.ToString())]);
         return Sign(Begin(CanonicalJson.Write(need), at, random, out _).With("need", need), at);
     }
 
-    /// <summary>The entry that gives a key to some who lack it.</summary>
+    /// <summary>Builds the payload that sends an epoch's key to readers that lack it.</summary>
     public Literal.Map Give(ContentHash epoch, IReadOnlyList<Reader> to, DagVersion at, ReadOnlySpan<byte> random) =>
         Sign(Begin(epoch.ToBytes(), at, random, out var salt).With("keys", keys.Give(epoch, to, salt).ToLiteral()), at);
 
-    // Who writes on an earlier version knows who was removed since, and does not let him read it.
+    // Keys are always chosen at the latest version. So a write on an earlier version stays hidden from members who were removed since.
     private DagVersion Known => obj.Scope.Log.FrontierVersion;
 
     private (Literal.Map Payload, bool IsSaid) Seal(Literal.Map? text, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)

@@ -3,13 +3,13 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Signatures over what somebody says apart from any entry, and the one spelling of keys.</summary>
+/// <summary>Signs and verifies statements that are independent of any entry, such as cards. Also parses public keys in their canonical encoding.</summary>
 internal static class Statement
 {
-    /// <summary>The signature of a map under a protocol's name.</summary>
+    /// <summary>Signs a map together with a protocol name, and returns the signature in Base64.</summary>
     public static string Sign(Literal.Map said, string protocol, SecretKey by) => Convert.ToBase64String(by.Sign(TextOf(said, protocol)));
 
-    /// <summary>Whether a signature is good, and in its one spelling.</summary>
+    /// <summary>Returns true if the signature is valid and in canonical Base64.</summary>
     public static bool IsSigned(Literal.Map said, string protocol, string? signature, PublicKey by)
     {
         Span<byte> bytes = stackalloc byte[BoundSignature.SignatureBytes];
@@ -17,7 +17,7 @@ internal static class Statement
             && by.TryVerify(TextOf(said, protocol), bytes, refusesWeak: true, out _);
     }
 
-    /// <summary>Reads a key of the one suite that our types take; null if it is none.</summary>
+    /// <summary>Parses an Ed25519 public key in canonical Base64. Returns null for any other text.</summary>
     public static PublicKey? ReadKey(string? text)
     {
         if (text is not { Length: KeyUnits } || !PublicKey.TryDecodeBase64(text, out var key, out _)) return null;
@@ -26,5 +26,5 @@ internal static class Statement
 
     private static byte[] TextOf(Literal.Map said, string protocol) => CanonicalJson.Write(said.With("protocol", protocol));
 
-    private const int KeyUnits = 60;   // 43 bytes in Base64
+    private const int KeyUnits = 60;   // A serialized key has 43 bytes, which are 60 characters in Base64.
 }

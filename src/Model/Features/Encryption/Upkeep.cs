@@ -1,24 +1,24 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Upkeep of a private object by its members' nodes: keys for those who lack one, and the end of links that are spent.</summary>
+/// <summary>Background maintenance of a private object on a member's node: requests missing keys, answers key requests, and closes spent links.</summary>
 /// <remarks>
-/// Nothing is a reason any more once it is in the log: so it ends, however many nodes do the same. Source: docs/protocol/private.md#who-lacks-a-key.
+/// Each entry removes the reason for writing it. So the work ends, however many nodes do it at once. Source: docs/protocol/private.md#who-lacks-a-key.
 /// </remarks>
-/// <param name="obj">The object.</param>
-/// <param name="contents">What it says here.</param>
-/// <param name="keys">The keys that are here.</param>
-/// <param name="keeper">Who has which.</param>
-/// <param name="writer">Who writes the entries.</param>
-/// <param name="own">Whose node it is.</param>
+/// <param name="obj">The private object.</param>
+/// <param name="contents">The object's decrypted contents on this device.</param>
+/// <param name="keys">The epoch keys that this device has.</param>
+/// <param name="keeper">Finds the readers that lack a key.</param>
+/// <param name="writer">Builds the payloads.</param>
+/// <param name="own">The secret with which this device writes.</param>
 internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, KeyKeeper keeper, SealedWriter writer, MemberSecret own)
 {
-    private readonly HashSet<int> _answered = [];   // entries that have asked for keys
-    private DagVersion _judged = DagVersion.Empty;   // by whose rights
-    private DagVersion _allClosed = DagVersion.Empty;   // the rights by which no link was left to close
+    private readonly HashSet<int> _answered = [];   // The key requests that are fully answered, by entry number.
+    private DagVersion _judged = DagVersion.Empty;   // The version of rights for which the answered requests were determined.
+    private DagVersion _allClosed = DagVersion.Empty;   // The latest version of rights at which no link was left to close.
 
-    /// <summary>The entries that are to be written, each before the next is made: mostly none.</summary>
-    /// <param name="on">The version that the next one stands on.</param>
-    /// <param name="random">32 bytes that nobody can guess.</param>
+    /// <summary>Yields the maintenance payloads to write, usually none. The caller must append each payload before it requests the next.</summary>
+    /// <param name="on">Returns the version that the next entry is based on.</param>
+    /// <param name="random">Returns 32 cryptographically random bytes.</param>
     public IEnumerable<Literal.Map> Entries(Func<DagVersion> on, Func<byte[]> random)
     {
         contents.Follow();
@@ -27,7 +27,7 @@ internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, 
         foreach (var (epoch, to) in ToGive(on())) yield return writer.Give(epoch, to, on(), random());
     }
 
-    // Any change of rights can open a link again: an owner undoes its closing, or the closing becomes void.
+    // Check after every change of rights, because a link opens again if an owner undoes its closing or the closing becomes void.
     private IReadOnlyList<Change> ToClose(DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
@@ -37,19 +37,20 @@ internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, 
         return closings;
     }
 
-    // None for which somebody has asked who is still to be answered. Whoever lacks a key after the answer asks once more, some times.
+    // Returns the epochs to request, without those that have an unanswered request. If an answer does not help, the device asks again a few times.
     private IReadOnlyList<ContentHash> ToAsk(DagVersion at)
     {
         var lacking = contents.Lacking;
         if (lacking.Count == 0 || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return [];
-        // Whoever is given a key has those that it carries. Anybody can say that one carries others, so they are asked for after it.
+        // Request carried epochs last, because the key of a newer epoch also gives the epochs that it carries.
+        // They are still requested, since that claim can be false.
         var carried = lacking.SelectMany(epoch => obj.Within(at, SealedTags.Epoch, epoch.ToString()))
             .SelectMany(entry => obj.EntryAt(entry).Keys!.Carries?.Keys ?? []).ToHashSet();
         var open = lacking.Where(epoch => !IsAskedFor(epoch, at)).ToLookup(carried.Contains);
         return [.. (open[false].Any() ? open[false] : open[true]).Take(SealedEntry.NeedsMax)];
     }
 
-    // The keys that others have asked for, with all who lack them.
+    // Returns the requested epochs that this device has, each with all readers that lack its key.
     private IReadOnlyList<(ContentHash Epoch, IReadOnlyList<Reader> To)> ToGive(DagVersion at)
     {
         var rights = obj.JudgeFrom(at).From;
@@ -80,7 +81,7 @@ internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, 
             || asking.Any(entry => Answering(entry, epoch, at).Length == 0 && IsWaitedFor(obj.AuthorOf(entry), at));
     }
 
-    // A member who gets nothing new is never answered, so others do not wait for that answer.
+    // A member that gets no new keys is never answered, so other members do not wait for that answer.
     private bool IsWaitedFor(string asker, DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
@@ -88,7 +89,7 @@ internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, 
         return asker == own.Id || !Reader.IsBackByChance(obj, judge.DeviceOf(asker, at)?.Person ?? asker, at);
     }
 
-    // An answer can be false, or for somebody else. So the second question wants answers by two people, the third by three.
+    // An answer can be false, or meant for another reader. So a second request needs answers from two people, and a third from three.
     private bool IsAnswered(int entry, ContentHash epoch, DagVersion at)
     {
         int asked = obj.Within(at, SealedTags.Needed, epoch.ToString()).Count(each => each <= entry && obj.AuthorOf(each) == obj.AuthorOf(entry));
@@ -96,7 +97,7 @@ internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, 
         return answering.Contains(own.Id) || answering.Select(author => obj.JudgeFrom(at).DeviceOf(author, at)?.Person ?? author).Distinct().Count() >= asked;
     }
 
-    // Those who still read: what others gave counts for nothing.
+    // Returns the authors that answered a request and still have read access. Answers from other authors do not count.
     private string[] Answering(int entry, ContentHash epoch, DagVersion at) =>
     [
         .. obj.Within(at, SealedTags.Epoch, epoch.ToString()).Where(giving => obj.Scope.Log.Includes(obj.Scope.Log.VersionOf(giving), entry))

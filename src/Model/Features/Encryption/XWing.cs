@@ -7,31 +7,34 @@ using Org.BouncyCastle.Security;
 
 namespace Hhs.Model.Identity;
 
-/// <summary>X-Wing key encapsulation: X25519 and ML-KEM-768 together, so that a secret is safe as long as one of the two is.</summary>
-/// <remarks>Managed code, the same everywhere: it is used once for a new reader. Source: Connolly, Schwabe, Westerbaan, X-Wing (2024).</remarks>
+/// <summary>X-Wing key encapsulation, which combines X25519 and ML-KEM-768. The secret is safe as long as either algorithm is.</summary>
+/// <remarks>
+/// Every platform uses the same managed code. Speed matters little, because it runs once for a new reader.
+/// Source: Connolly, Schwabe, Westerbaan, X-Wing (2024).
+/// </remarks>
 internal static class XWing
 {
-    /// <summary>Length of a secret key.</summary>
+    /// <summary>The length of a secret key, in bytes.</summary>
     public const int SeedBytes = 32;
 
-    /// <summary>Length of a public key.</summary>
+    /// <summary>The length of a public key, in bytes.</summary>
     public const int PublicKeyBytes = 1_216;
 
-    /// <summary>Length of what only the holder of the secret key can open.</summary>
+    /// <summary>The length of a ciphertext, in bytes.</summary>
     public const int CiphertextBytes = 1_120;
 
-    /// <summary>Length of the random bytes that an encapsulation takes.</summary>
+    /// <summary>The number of random bytes that one encapsulation needs.</summary>
     public const int RandomBytes = 64;
 
-    /// <summary>The public key of a secret one.</summary>
+    /// <summary>Returns the public key for a secret key.</summary>
     public static byte[] PublicKeyOf(ReadOnlySpan<byte> seed)
     {
         var (lattice, scalar) = Expand(seed);
         return [.. lattice.GetPublicKeyEncoded(), .. X25519.PublicKeyOf(scalar)];
     }
 
-    /// <summary>A secret of 32 bytes for the holder of a public key; false when the key is unusable.</summary>
-    /// <remarks>The same random bytes give the same secret: they are used once.</remarks>
+    /// <summary>Creates a shared secret of 32 bytes, and its ciphertext for the holder of a public key. Returns false if the key is unusable.</summary>
+    /// <remarks>Never reuse the random bytes, because the same bytes give the same secret.</remarks>
     public static bool TryEncapsulate(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> random, out byte[] ciphertext, out byte[] secret)
     {
         ciphertext = new byte[CiphertextBytes];
@@ -47,7 +50,7 @@ internal static class XWing
                 new SecureRandom(new Given(random[..SecretBytes].ToArray()), 0)));
             kem.Encapsulate(ciphertext.AsSpan(0, LatticeCiphertextBytes), inner);
         }
-        catch (ArgumentException)   // its numbers are not reduced
+        catch (ArgumentException)   // The coefficients of the ML-KEM key are out of range.
         {
             return false;
         }
@@ -55,7 +58,9 @@ internal static class XWing
         return true;
     }
 
-    /// <summary>The secret inside a ciphertext; one that was made for another key gives another secret.</summary>
+    /// <summary>
+    /// Recovers the shared secret from a ciphertext. Returns false if the ciphertext is malformed. A ciphertext for another key gives a different secret.
+    /// </summary>
     public static bool TryDecapsulate(ReadOnlySpan<byte> seed, ReadOnlySpan<byte> ciphertext, out byte[] secret)
     {
         secret = [];
@@ -88,9 +93,10 @@ internal static class XWing
     }
 
     private const int LatticeKeyBytes = 1_184, LatticeCiphertextBytes = 1_088, SecretBytes = 32;
-    private static readonly byte[] Label = [0x5c, 0x2e, 0x2f, 0x2f, 0x5e, 0x5c];   // drawn with characters, a wing: \.//^\
+    // The label from the X-Wing specification, a wing in ASCII art: \.//^\
+    private static readonly byte[] Label = [0x5c, 0x2e, 0x2f, 0x2f, 0x5e, 0x5c];
 
-    /// <summary>Random bytes that the caller has brought.</summary>
+    /// <summary>A random generator that returns the caller's bytes, which makes encapsulation deterministic.</summary>
     private sealed class Given(byte[] bytes) : IRandomGenerator
     {
         private int _used;

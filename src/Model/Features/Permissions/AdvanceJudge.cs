@@ -1,23 +1,24 @@
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>Judge of ref-advances, from the point of view of one version, where the rule set judges them at all.</summary>
+/// <summary>Decides which ref-advances count, as judged from one version. Only rule sets that can void a ref-advance use this class.</summary>
 /// <remarks>
-/// A ref-advance is live while its author has the right to it at what it imports, and at what live ones beside it import above that. A void one is looked
-/// through. Each depends on those that import more, so they are judged in that order, the greatest version first.
+/// A ref-advance is an entry that imports a version of the capability object. It is live if its author has the right to advance at the imported version,
+/// combined with the later versions that concurrent live ref-advances import. A void ref-advance is skipped.
+/// Each verdict depends on the ref-advances that import more, so the greatest version is judged first.
 /// Source: docs/protocol/capabilities.md#authority-of-other-objects.
 /// </remarks>
-/// <param name="authority">The authority of the object that observes.</param>
+/// <param name="authority">The permission checks of the protected object.</param>
 /// <param name="caps">The capability object.</param>
-/// <param name="from">The version that is judged from.</param>
-/// <param name="refFrom">The version of the capability object that counts there.</param>
+/// <param name="from">The version of the protected object from which entries are judged.</param>
+/// <param name="refFrom">The version of the capability object that applies at that version.</param>
 internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps, DagVersion from, DagVersion refFrom)
 {
     private readonly ObjectScope _scope = authority.Scope;
     private readonly Dictionary<int, bool> _live = [];
     private readonly Dictionary<int, DagVersion> _imported = [];
-    private Stack<int>? _open;   // those whose authors are no creators, the one that imports most on top
+    private Stack<int>? _open;   // The ref-advances that need a verdict. The one that imports the most is on top.
 
-    /// <summary>The version of the capability object by which an entry is judged.</summary>
+    /// <summary>Returns the version of the capability object by which an entry is judged.</summary>
     public DagVersion VersionFor(int entry)
     {
         var at = _scope.Log.VersionOf(entry);
@@ -31,7 +32,7 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
         if (_scope.IsLive?.Invoke(advance) == false) return false;
         if (_live.TryGetValue(advance, out bool known)) return known;
         if (IsSureToBeLive(advance)) return true;
-        // Most have none beside them that needs a verdict first.
+        // Fast path: usually no concurrent ref-advance needs a verdict first.
         if (Beside(advance, _scope.IsLive).All(IsSureToBeLive)) return _live[advance] = Judge(advance);
         _open ??= new(_scope.Log.EntriesBetween(DagVersion.Empty, from, authority.AdvanceFilter).Where(each => !IsSureToBeLive(each))
             .OrderBy(each => Log.HistorySizeOf(ImportedBy(each))));
@@ -49,7 +50,8 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
         return authority.Rules.RefAdvance.Any(capability => caps.HasCapability(author, capability, version, refFrom));
     }
 
-    // The highest beside a ref-advance that import more, and pass. Versions only go up in a log, so below one that imports no more nothing does.
+    // Returns the latest concurrent ref-advances that import a later version and pass the filter.
+    // Imported versions only grow along a log, so the search stops at a ref-advance that imports no later version.
     private IEnumerable<int> Beside(int advance, Func<int, bool>? passes)
     {
         var imported = ImportedBy(advance);

@@ -2,7 +2,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>State of an object's authority: the version of the capability object that counts.</summary>
+/// <summary>The part of an object's state that names the applied version of its capability object.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class AuthorityCollection
 {
@@ -14,7 +14,7 @@ internal static class AuthorityCollection
             Find = key => key.IsEmpty ? Read() : null,
         };
 
-        // There is none where the create payload names no possible capability object: then nobody can ever write.
+        // There is no item if the create payload has no valid id of a capability object. Nobody can ever write to such an object.
         StateItem? Read() => authority.NamedAt(at) is { Count: > 0 } named
             ? new StateItem(default, CanonicalJson.Write(new Literal.Array([.. named.Select(entry => (Literal)entry.ToString())]))) : null;
     }

@@ -2,19 +2,21 @@ using System.Collections.Immutable;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>Access rules in an object's create payload: the capability object that says who holds what, and the capability that each operation needs.</summary>
-/// <remarks>Which entries count by them, <see cref="ObjectAuthority"/> decides.</remarks>
-/// <param name="CapabilityRef">Id of the capability object, as the create payload spells it.</param>
-/// <param name="Requirements">Operation name, or <see cref="All"/>, to capability name. Any other operation is open to every enrolled identity.</param>
-/// <param name="RefAdvance">Capabilities whose holders may say which version of the capability object counts.</param>
-/// <param name="RefAdvanceCreators">Whether the capability object's creators may say so.</param>
+/// <summary>The permission rules in an object's create payload: which capability object applies, and which capability each operation needs.</summary>
+/// <remarks><see cref="ObjectAuthority"/> applies these rules to the object's entries.</remarks>
+/// <param name="CapabilityRef">The id of the capability object, exactly as written in the create payload.</param>
+/// <param name="Requirements">
+/// Maps an operation name, or <see cref="All"/>, to a capability name. Every enrolled identity may perform the other operations.
+/// </param>
+/// <param name="RefAdvance">The capabilities whose holders may apply a later version of the capability object.</param>
+/// <param name="RefAdvanceCreators">True if the creators of the capability object may apply a later version of it.</param>
 public sealed record AuthorityRules(
     string CapabilityRef, IReadOnlyDictionary<string, string> Requirements, IReadOnlyList<string> RefAdvance, bool RefAdvanceCreators)
 {
-    /// <summary>The four optional fields that give an object of ours an authority; to be listed in its create format.</summary>
+    /// <summary>The four optional create fields that give a native object permissions. A type lists them in its create format.</summary>
     /// <remarks>
-    /// <c>capabilityRef</c> and <c>capRequirements</c> go together; <c>refAdvance</c> (default none) and <c>refAdvanceCreators</c> (default
-    /// true) need them.
+    /// <c>capabilityRef</c> and <c>capRequirements</c> must appear together.
+    /// <c>refAdvance</c> (default empty) and <c>refAdvanceCreators</c> (default true) need both.
     /// </remarks>
     internal static readonly ImmutableArray<(string Name, bool Required, Func<Literal, bool> Check)> CreateFields =
     [
@@ -24,8 +26,8 @@ public sealed record AuthorityRules(
         (RefAdvanceCreatorsField, false, PayloadFormat.IsBoolean),
     ];
 
-    /// <summary>Whether the four fields of a create payload that passed its format go together.</summary>
-    /// <param name="create">The create payload.</param>
+    /// <summary>Returns the reason why the permission fields of a create payload are inconsistent, or null if they are consistent.</summary>
+    /// <param name="create">The create payload, which has passed its format check.</param>
     /// <param name="operations">The names of the type's operations.</param>
     internal static Reject? Check(Literal.Map create, params IReadOnlyList<string> operations)
     {
@@ -37,7 +39,7 @@ public sealed record AuthorityRules(
         return CheckNames(RequirementsField, requirements.Entries.ToArray().Select(each => each.Key), operations);
     }
 
-    /// <summary>Whether each name in a field of requirements is one of the operations.</summary>
+    /// <summary>Returns a rejection if a requirement names an operation that the type does not have, and null otherwise.</summary>
     internal static Reject? CheckNames(string field, IEnumerable<string> names, IReadOnlyList<string> operations)
     {
         if (names.FirstOrDefault(name => !operations.Contains(name)) is not { } unknown) return null;
@@ -45,13 +47,15 @@ public sealed record AuthorityRules(
             $"{field} names an operation that the type does not have: '{Reject.Excerpt(unknown)}'. Its operations are {string.Join(", ", operations)}");
     }
 
-    /// <summary>Requirements with the operations in the place of <see cref="All"/>. Only those are stored, so every release judges the object alike.</summary>
-    /// <remarks>Where the operations are not known (null), <see cref="All"/> stays, and the object is refused.</remarks>
+    /// <summary>
+    /// Replaces <see cref="All"/> with the type's operations. Only the expanded list is stored, so that every release judges the object alike.
+    /// </summary>
+    /// <remarks>If the operations are unknown (null), <see cref="All"/> stays, and the object is later refused.</remarks>
     internal static IReadOnlyDictionary<string, string> SpelledOut(IReadOnlyDictionary<string, string> requirements, IReadOnlyList<string>? operations) =>
         operations is null || operations.Contains(All) || !requirements.TryGetValue(All, out string? others) ? requirements
             : requirements.Keys.Union(operations).Except([All]).ToDictionary(name => name, name => requirements.GetValueOrDefault(name, others));
 
-    /// <summary>The rules in a create payload that passed <see cref="Check"/>; null where anybody may do anything.</summary>
+    /// <summary>Reads the rules from a create payload that has passed <see cref="Check"/>. Returns null if the object has no permissions.</summary>
     internal static AuthorityRules? Read(Literal.Map create)
     {
         if (create.Text(CapabilityRefField) is not { } reference) return null;
@@ -61,11 +65,11 @@ public sealed record AuthorityRules(
         return new(reference, requirements, PayloadFormat.Texts(create[RefAdvanceField]), create[RefAdvanceCreatorsField] != Literal.Boolean.False);
     }
 
-    /// <summary>The create payload with these rules in it, for types of ours.</summary>
+    /// <summary>Returns the create payload of a built-in native type with these rules added.</summary>
     public Literal.Map WriteTo(Literal.Map create) =>
         WriteTo(create, TypeRegistry.BuiltIn.TryGet(create.Text("type") ?? "", out var type) ? type as NativeType : null);
 
-    /// <summary>The same for a custom type, whose operations <see cref="All"/> then stands for.</summary>
+    /// <summary>Returns the create payload of a custom type with these rules added. <see cref="All"/> is expanded to that type's operations.</summary>
     public Literal.Map WriteTo(Literal.Map create, NativeType? type)
     {
         var requirements = SpelledOut(Requirements, type?.Operations);
@@ -75,16 +79,16 @@ public sealed record AuthorityRules(
         return RefAdvanceCreators ? create : create.With(RefAdvanceCreatorsField, false);
     }
 
-    /// <summary>In the place of an operation: each one that is not listed. So every write needs a capability.</summary>
+    /// <summary>The operation name that matches every operation not listed separately. With it, every write needs a capability.</summary>
     public const string All = "all";
 
-    /// <summary>Longest name of a capability, in UTF-16 units.</summary>
+    /// <summary>The maximum length of a capability name, in UTF-16 code units.</summary>
     public const int CapNameUnitsMax = 256;
 
-    /// <summary>Most operations that can have a requirement.</summary>
+    /// <summary>The maximum number of operations that can have a requirement.</summary>
     public const int RequirementsMax = 64;
 
-    /// <summary>Most capabilities that allow a ref-advance.</summary>
+    /// <summary>The maximum number of capabilities that allow a ref-advance.</summary>
     public const int RefAdvanceMax = 64;
 
     private const string CapabilityRefField = "capabilityRef";

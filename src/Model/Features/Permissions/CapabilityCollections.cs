@@ -5,7 +5,7 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>State of a capability object.</summary>
+/// <summary>Builds the state collections of a capability object: its identities, capabilities and holders.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class CapabilityCollections
 {
@@ -66,7 +66,7 @@ internal static class CapabilityCollections
 
     private static ReadOnlyMemory<byte> KeyOfHolder((string CapName, string KeyId) pair) => CollectionItems.KeyOf($"{pair.CapName}\0{pair.KeyId}");
 
-    // The original takes revokes of what is no key id.
+    // The TypeScript version accepts a revoke whose grantee is not a key id. Such pairs are left out of the state.
     private static bool IsPair((string CapName, string KeyId) pair) => KeyId.TryParse(pair.KeyId, out _);
 
     private static Literal.Array Texts(IEnumerable<string> texts) => new([.. texts.Select(text => (Literal)text)]);

@@ -2,7 +2,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Create payload of a capability object: its creators, and the capabilities that it begins with.</summary>
+/// <summary>The parsed create payload of a capability object: its creators and its initial capabilities.</summary>
 /// <remarks>Source: docs/protocol/capabilities.md#payloads.</remarks>
 public sealed class CapabilityCreate
 {
@@ -21,16 +21,16 @@ public sealed class CapabilityCreate
         EnrollCapability = map.Text("enrollCapability") ?? "enroll";
     }
 
-    /// <summary>The creators by key id: they can do everything, for ever.</summary>
+    /// <summary>The creators by key id. Creators hold every capability, permanently.</summary>
     public IReadOnlyDictionary<string, PublicKey> Creators => _creators;
 
-    /// <summary>The capabilities that the object begins with, and the capabilities whose holders manage each.</summary>
+    /// <summary>Maps each initial capability to the capabilities whose holders may grant and revoke it.</summary>
     public IReadOnlyDictionary<string, string[]> InitialCaps => _initialCaps;
 
-    /// <summary>The capability whose holders may add identities; it need not exist.</summary>
+    /// <summary>The capability whose holders may add identities. It need not exist.</summary>
     public string EnrollCapability { get; }
 
-    /// <summary>Reads a create payload; null and the reason when it is invalid.</summary>
+    /// <summary>Parses a create payload. Returns null and sets the reason if it is invalid.</summary>
     public static CapabilityCreate? TryRead(Literal literal, CapabilityType type, out Reject why)
     {
         why = Check(literal, type) is { } detail ? new(RejectCode.InvalidOperation, detail) : default;

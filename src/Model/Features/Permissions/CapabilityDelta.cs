@@ -3,13 +3,13 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Difference of a capability object between two versions; all lists in ordinal order.</summary>
-/// <param name="IdentitiesAdded">Key ids that are known at the end only.</param>
-/// <param name="IdentitiesGone">Key ids that are known at the start only (the end does not extend the start).</param>
-/// <param name="Created">Capabilities that exist at the end only.</param>
-/// <param name="Deleted">Capabilities that exist at the start only.</param>
-/// <param name="Granted">Who holds what at the end and did not at the start.</param>
-/// <param name="Revoked">Who held what at the start and does not at the end.</param>
+/// <summary>The difference between two versions of a capability object. All lists are in ordinal order.</summary>
+/// <param name="IdentitiesAdded">The key ids that only the end version knows.</param>
+/// <param name="IdentitiesGone">The key ids that only the start version knows. This happens only if the end does not include the start.</param>
+/// <param name="Created">The capabilities that exist only at the end.</param>
+/// <param name="Deleted">The capabilities that exist only at the start.</param>
+/// <param name="Granted">The pairs of capability and holder that exist only at the end.</param>
+/// <param name="Revoked">The pairs of capability and holder that exist only at the start.</param>
 /// <param name="RevisionBound">A version below which nothing can have changed.</param>
 public sealed record CapabilityDelta(
     IReadOnlyList<string> IdentitiesAdded, IReadOnlyList<string> IdentitiesGone,
@@ -22,12 +22,13 @@ public sealed record CapabilityDelta(
     public override bool IsEmpty =>
         IdentitiesAdded.Count + IdentitiesGone.Count + Created.Count + Deleted.Count + Granted.Count + Revoked.Count == 0;
 
-    /// <summary>Compares two versions, looking only at what lies above their revision bound.</summary>
+    /// <summary>Compares two versions, and reads only the entries above their revision bound.</summary>
     /// <remarks>
-    /// Who holds a capability can differ only if a grant or revoke of it lies above the bound (its own, or one that a new
-    /// operation is concurrent with), or if the capability was made or deleted above it: then everybody that ever had to do
-    /// with it is looked at. The original leaves the latter out, and those who lose a deleted capability. Where capabilities are slots, a revoke beside
-    /// old operations can decide about them as well: see <see cref="SlotRevisions"/>.
+    /// A holder can differ only in two cases. In the first, a grant or revoke for that holder is above the bound, because it is new or
+    /// concurrent with a new operation.
+    /// In the second, the capability was created or deleted above the bound, and then all its past grantees are compared.
+    /// The TypeScript version omits the second case, and the holders that lose a deleted capability.
+    /// If capabilities are slots, a new revoke can also void old concurrent operations: see <see cref="SlotRevisions"/>.
     /// </remarks>
     public static CapabilityDelta Between(ReplicatedCapabilities caps, DagVersion start, DagVersion end)
     {
@@ -39,7 +40,7 @@ public sealed record CapabilityDelta(
         return new(idsAdded, idsGone, created, deleted, granted, revoked, caps.BoundOf(start, end));
     }
 
-    /// <summary>What may differ between two versions, in ordinal order: key ids that are known or not, capabilities, and who holds which.</summary>
+    /// <summary>Returns the identities, capabilities and holders that may differ between two versions, in ordinal order.</summary>
     internal static (SortedSet<string> Identities, SortedSet<string> Capabilities, SortedSet<(string CapName, string KeyId)> Holders) Touched(
         ReplicatedCapabilities caps, DagVersion start, DagVersion end)
     {
@@ -72,7 +73,7 @@ public sealed record CapabilityDelta(
             AddByKey(pair);
         }
 
-        // The original takes a revoke of "a" from "b:key". It has the tag of, and counts as, one of "a:b" from "key".
+        // The TypeScript version accepts a revoke of "a" from "b:key". It has the same tag as a revoke of "a:b" from "key", and counts as one.
         void AddByKey(string pair)
         {
             int colon = pair.Length - ContentHash.TextLength - 1;

@@ -3,23 +3,23 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>The payload shapes of the two capability types.</summary>
+/// <summary>The payload formats of the two capability object types.</summary>
 /// <remarks>Source: docs/protocol/capabilities.md#payloads.</remarks>
 internal static class CapabilityFormats
 {
-    /// <summary>Most creators of a capability object.</summary>
+    /// <summary>The maximum number of creators of a capability object.</summary>
     public const int CreatorsMax = 64;
 
-    /// <summary>Most capabilities that an object begins with.</summary>
+    /// <summary>The maximum number of initial capabilities.</summary>
     public const int InitialCapsMax = 256;
 
-    /// <summary>Most managers of one capability.</summary>
+    /// <summary>The maximum number of capabilities that manage one capability.</summary>
     public const int ManagersMax = 64;
 
-    /// <summary>Most origins that an operation names; of more, the first in ordinal order count.</summary>
+    /// <summary>The maximum number of origins that an operation names. If there are more, it names the first in ordinal order.</summary>
     public const int OriginsMax = 16;
 
-    /// <summary>Longest capability name in UTF-16 units.</summary>
+    /// <summary>The maximum length of a capability name, in UTF-16 code units.</summary>
     public const int NameUnitsMax = AuthorityRules.CapNameUnitsMax;
 
     private static readonly Func<Literal, bool> Name = PayloadFormat.Text(NameUnitsMax);
@@ -40,7 +40,7 @@ internal static class CapabilityFormats
         .. isOurs ? [] : OriginalOnly,
     ]);
 
-    /// <summary>The format of an operation; null for an action that there is none of.</summary>
+    /// <summary>Returns the format of an operation, or null if the action is unknown.</summary>
     public static PayloadFormat? Operation(string action, bool isOurs) => action switch
     {
         "add-identity" => AddIdentity,

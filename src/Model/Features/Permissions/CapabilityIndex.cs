@@ -1,17 +1,16 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>A grant or revoke, as views need it.</summary>
-/// <param name="IsRevoke">Whether it takes the capability away.</param>
-/// <param name="Author">Key id of its author.</param>
-/// <param name="Cap">The capability.</param>
-/// <param name="Origins">The origins of the capability that it names; none for a revoke of the original's type.</param>
+/// <summary>A grant or revoke, decoded for use by views.</summary>
+/// <param name="IsRevoke">True for a revoke, false for a grant.</param>
+/// <param name="Author">The key id of the author.</param>
+/// <param name="Cap">The capability's name.</param>
+/// <param name="Origins">The entries that created the capability, as the operation names them. Empty for a revoke in the TypeScript version's type.</param>
 internal sealed record CapabilityOperation(bool IsRevoke, string Author, string Cap, ContentHash[] Origins);
 
-/// <summary>Grants and revokes by entry, and the revokes of each pair of identity and capability; all from the log's tags.</summary>
+/// <summary>An index of grants and revokes by entry, and of the revokes of each pair of identity and capability. It is built from the log's tags.</summary>
 /// <remarks>
-/// Views walk over these entries again and again, so they are decoded once: the index follows the log when it is asked.
-/// Revokes are kept in ordinal hash order, in which views ask them: so the work of a question, and with it whether it stays
-/// within its limits, is the same on every replica.
+/// Views read these entries repeatedly, so each is decoded once. Every query first indexes the new entries.
+/// Revokes are sorted in ordinal hash order, the order in which views check them. So every replica does the same work for a query, and hits the same limits.
 /// </remarks>
 internal sealed class CapabilityIndex(ObjectScope scope)
 {
@@ -21,28 +20,28 @@ internal sealed class CapabilityIndex(ObjectScope scope)
     private readonly Dictionary<string, HashSet<string>> _grantees = new(StringComparer.Ordinal);
     private int _read;
 
-    /// <summary>The grant or revoke that is an entry.</summary>
+    /// <summary>Returns the grant or revoke with the given entry number.</summary>
     public CapabilityOperation OperationOf(int entry)
     {
         CatchUp();
         return _operations[entry];
     }
 
-    /// <summary>All revokes of a pair, in ordinal hash order.</summary>
+    /// <summary>Returns all revokes of a pair of capability and grantee, in ordinal hash order.</summary>
     public IReadOnlyList<int> RevokesOf(string pair)
     {
         CatchUp();
         return _revokes.TryGetValue(pair, out var revokes) ? revokes : [];
     }
 
-    /// <summary>An entry of the log that adds an identity.</summary>
+    /// <summary>Finds an entry that adds the identity. Returns false if the log has none.</summary>
     public bool TryGetIdentity(string keyId, out int entry)
     {
         CatchUp();
         return _keys.TryGetValue(keyId, out entry);
     }
 
-    /// <summary>The grantees that a capability was ever granted to or revoked from.</summary>
+    /// <summary>Returns every grantee that the capability was ever granted to or revoked from.</summary>
     public IReadOnlyCollection<string> GranteesOf(string capName)
     {
         CatchUp();

@@ -1,18 +1,18 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Judge of who holds which capability, by the rules of our type and of the original at d3c0937.</summary>
+/// <summary>Decides which identity holds which capability, by the rules of the native type and of the TypeScript version at commit d3c0937.</summary>
 /// <remarks>
-/// Whether a grant counts depends on whether its author held a managing capability when writing it, which depends on other
-/// grants and revokes, and so on. The specification walks this as a tree, carrying the pairs (identity, capability) that it is
-/// in the midst of; a question about one of these is answered no ("cycle denial"). Walked literally that is exponential. Here an
-/// answer at an entry is kept with what it rests on: the carried pairs that cut it (<see cref="Finding.CutBy"/>) and the pairs that it looked
-/// into (<see cref="Finding.Within"/>). Where the carried pairs include all of the former and none of the latter, the literal walk would go
-/// the same way, so the answer is taken over. Without cycles every entry is judged once.
-///
-/// With cycles there can be as many answers as ways to enter them. So a question that meets more than <see cref="CutPairsMax"/> pairs
-/// in cycles, or a delegation deeper than <see cref="DepthMax"/>, is answered no. Both are properties of the literal tree, in which
-/// candidates are taken in ordinal hash order: not of the memory, or of the order of arrival, so replicas agree.
-/// Source: docs/protocol/capabilities.md#rules.
+/// <para>A grant counts if its author held a managing capability when writing it, which in turn depends on other grants and revokes.
+/// The specification walks these dependencies as a tree, and tracks the pairs of identity and capability on the current path.
+/// A query about a pair that is already on the path is answered with no ("cycle denial").</para>
+/// <para>A literal walk takes exponential time, so each answer is cached with its dependencies: the pairs on the path that cut it
+/// (<see cref="Finding.CutBy"/>),
+/// and the pairs that it visited (<see cref="Finding.Within"/>). If the current path has all of the former and none of the latter, the literal walk would
+/// give the same answer, so the cached answer is reused. Without cycles, every entry is judged once.</para>
+/// <para>With cycles, there can be one answer for each way to enter them.
+/// So a query is answered with no if it cuts cycles at more than <see cref="CutPairsMax"/> pairs,
+/// or follows a delegation deeper than <see cref="DepthMax"/>. Both limits refer to the literal tree, with candidates in ordinal hash order.
+/// They depend neither on the cache nor on the order of arrival, so replicas agree. Source: docs/protocol/capabilities.md#rules.</para>
 /// </remarks>
 internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion from) : ICapabilityJudge
 {
@@ -23,17 +23,17 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     private readonly HashSet<int> _visiting = [];
     private bool _isExceeded;
 
-    /// <summary>The version that is judged from.</summary>
+    /// <summary>The version from which capabilities are judged.</summary>
     public DagVersion From { get; } = from;
 
-    /// <summary>Whether an identity holds a capability at a version.</summary>
+    /// <summary>Returns true if the identity holds the capability at a version.</summary>
     public bool Has(string who, string cap, DagVersion at)
     {
         _isExceeded = false;
         return Judge(who, cap, at, new Frame()) && !_isExceeded;
     }
 
-    /// <summary>The surviving origins and the managers of a capability at a version.</summary>
+    /// <summary>Returns the surviving origins and the managers of a capability at a version.</summary>
     public CapabilityRule RuleOf(string cap, DagVersion at)
     {
         if (at.Tips.Length != 1) return CapabilityRule.Of(caps, cap, at, From);
@@ -43,7 +43,7 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     }
 
     /// <inheritdoc/>
-    /// <remarks>All above the bound, since to find out which of them do would cost as much as to compare them.</remarks>
+    /// <remarks>Returns all pairs above the revision bound, because finding the pairs that really differ would cost as much as comparing them all.</remarks>
     public IReadOnlyCollection<string> RevisedSince(DagVersion before) =>
         [.. _log.EntriesBetween(BoundOf(before), before, TagFilter.OfKeys(caps.Scope.Tag(CapabilityTags.Grants, "").Key))
             .SelectMany(entry => caps.Scope.TagsOf(entry, CapabilityTags.Grants)).Select(tag => tag.Value).Distinct()];
@@ -86,7 +86,7 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         return holds;
     }
 
-    // docs/protocol/capabilities.md#rules, steps 3 to 7.
+    // Follows steps 3 to 7 of docs/protocol/capabilities.md#rules.
     private bool Decide(string who, string cap, DagVersion at, Frame frame)
     {
         var rule = RuleOf(cap, at);
@@ -94,17 +94,17 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         string pair = ReplicatedCapabilities.PairOf(who, cap);
         var revokes = caps.Index.RevokesOf(pair);
 
-        // B2: a valid revoke concurrent with the whole of `at`.
+        // Rule B2: a valid revoke that is concurrent with the whole version removes the capability.
         foreach (int revoke in revokes)
         {
             if (_log.Includes(From, revoke) && IsConcurrent(at, revoke) && IsValid(revoke, rule, frame)) return false;
         }
 
-        int last = -1;   // a revoke that voided a grant most likely voids its neighbours
+        int last = -1;   // Remember the last revoke that voided a grant, because it probably voids the next grants too.
         foreach (int grant in _log.Cover(at, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Grants, pair)), entry => IsValid(entry, rule, frame)))
         {
             if (caps.Index.OperationOf(grant).IsRevoke) continue;
-            // B1: a valid revoke concurrent with the grant.
+            // Rule B1: a valid revoke that is concurrent with the grant voids the grant.
             if (last >= 0 && IsConcurrent(grant, last)) continue;
             last = FirstValidConcurrent(grant);
             if (last < 0) return true;
@@ -121,8 +121,7 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         }
     }
 
-    // docs/protocol/capabilities.md#rules, step 4: the capability as it is where the question is asked, the author's authority where the
-    // operation was written.
+    // Step 4 of docs/protocol/capabilities.md#rules. The capability is read at the queried version, and the author's rights at the operation's version.
     private bool IsValid(int entry, CapabilityRule rule, Frame frame)
     {
         if (_isExceeded || (caps.Scope.IsLive is { } isLive && !isLive(entry))) return false;
@@ -171,16 +170,16 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         findings.Add(finding);
     }
 
-    /// <summary>Deepest chain of delegations that is followed.</summary>
+    /// <summary>The maximum length of a chain of delegations that a query follows.</summary>
     public const int DepthMax = 128;
 
-    /// <summary>Most pairs at which cycles are cut in one question.</summary>
+    /// <summary>The maximum number of pairs at which one query cuts cycles.</summary>
     public const int CutPairsMax = 8;
 
-    /// <summary>An answer at an entry, and what it rests on.</summary>
+    /// <summary>A cached answer at one entry, with the pairs that it depends on.</summary>
     private sealed record Finding(bool Holds, int[] CutBy, int[] Within, int[] Cut, int Height);
 
-    /// <summary>What an answer rests on, while it is being found.</summary>
+    /// <summary>Collects the dependencies of an answer while the answer is computed.</summary>
     private sealed class Frame
     {
         private readonly HashSet<int> _within = [];

@@ -2,17 +2,17 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Payloads of a capability object, unsigned; <see cref="ReplicatedCapabilities.Sign"/> signs them.</summary>
+/// <summary>Builds the unsigned payloads of a capability object. <see cref="ReplicatedCapabilities.Sign"/> signs them.</summary>
 /// <remarks>Source: docs/protocol/capabilities.md#payloads.</remarks>
 public static class CapabilityPayloads
 {
-    /// <summary>A create payload.</summary>
-    /// <param name="type">The original's type or ours.</param>
-    /// <param name="seed">At most 1024 UTF-16 units; tells objects with equal creators and capabilities apart.</param>
-    /// <param name="creators">1 to 64 keys.</param>
-    /// <param name="initialCaps">Capability name to managers: names of other initial capabilities, or <c>creator</c>.</param>
-    /// <param name="enrollCapability">The capability whose holders may add identities; null for <c>enroll</c>, which need not exist.</param>
-    /// <exception cref="ArgumentException">A capability is called <c>creator</c>, see <see cref="CapabilityType.CreatorManager"/>.</exception>
+    /// <summary>Builds the create payload of a capability object.</summary>
+    /// <param name="type">The native type, or the TypeScript version's type.</param>
+    /// <param name="seed">A text of at most 1024 UTF-16 code units. It distinguishes objects that have the same creators and capabilities.</param>
+    /// <param name="creators">The public keys of 1 to 64 creators.</param>
+    /// <param name="initialCaps">Maps each capability name to its managers, which are names of initial capabilities or <c>creator</c>.</param>
+    /// <param name="enrollCapability">The capability whose holders may add identities. Null means <c>enroll</c>, which need not exist.</param>
+    /// <exception cref="ArgumentException">A capability is named <c>creator</c>, see <see cref="CapabilityType.CreatorManager"/>.</exception>
     public static Literal.Map Create(CapabilityType type, string seed, IReadOnlyList<PublicKey> creators,
         IReadOnlyDictionary<string, string[]> initialCaps, string? enrollCapability = null)
     {
@@ -29,42 +29,42 @@ public static class CapabilityPayloads
         return enrollCapability is null ? payload : payload.With("enrollCapability", enrollCapability);
     }
 
-    /// <summary>Enrolls an identity.</summary>
+    /// <summary>Builds the operation that enrolls an identity.</summary>
     public static Literal.Map AddIdentity(PublicKey key) =>
         Literal.Map.Of(("action", "add-identity"), ("keyId", key.KeyId.ToString()), ("publicKey", key.ToBase64()));
 
-    /// <summary>Makes a capability.</summary>
-    /// <exception cref="ArgumentException">It is called <c>creator</c>, see <see cref="CapabilityType.CreatorManager"/>.</exception>
+    /// <summary>Builds the operation that creates a capability.</summary>
+    /// <exception cref="ArgumentException">The capability is named <c>creator</c>, see <see cref="CapabilityType.CreatorManager"/>.</exception>
     public static Literal.Map CreateCap(string capName, params IEnumerable<string> managedBy)
     {
         RequireFree(capName);
         return Literal.Map.Of(("action", "create-cap"), ("capName", capName), ("managedBy", Texts(managedBy)));
     }
 
-    /// <summary>Takes a capability away from everybody, and from existence.</summary>
-    /// <param name="capName">The capability.</param>
-    /// <param name="capOrigins">Its surviving origins, for our type; null for the original's.</param>
+    /// <summary>Builds the operation that deletes a capability, so that all its holders lose it.</summary>
+    /// <param name="capName">The capability's name.</param>
+    /// <param name="capOrigins">The capability's surviving origins for the native type, or null for the TypeScript version's type.</param>
     public static Literal.Map DeleteCap(string capName, IReadOnlyList<ContentHash>? capOrigins) =>
         WithOrigins(Literal.Map.Of(("action", "delete-cap"), ("capName", capName)), capOrigins);
 
-    /// <summary>Gives a capability to an identity.</summary>
-    /// <param name="grantee">Key id of an enrolled identity.</param>
-    /// <param name="capName">The capability.</param>
-    /// <param name="capOrigins">Its surviving origins: <see cref="CapabilityView.SurvivingOrigins"/>.</param>
+    /// <summary>Builds the operation that grants a capability to an identity.</summary>
+    /// <param name="grantee">The key id of an enrolled identity.</param>
+    /// <param name="capName">The capability's name.</param>
+    /// <param name="capOrigins">The result of <see cref="CapabilityView.SurvivingOrigins"/> for the capability.</param>
     public static Literal.Map Grant(string grantee, string capName, IReadOnlyList<ContentHash> capOrigins) =>
         WithOrigins(Literal.Map.Of(("action", "grant"), ("grantee", grantee), ("capName", capName)), capOrigins);
 
-    /// <summary>Takes a capability from an identity.</summary>
-    /// <param name="grantee">Key id.</param>
-    /// <param name="capName">The capability.</param>
-    /// <param name="capOrigins">Its surviving origins, for our type; null for the original's.</param>
+    /// <summary>Builds the operation that revokes a capability from an identity.</summary>
+    /// <param name="grantee">The identity's key id.</param>
+    /// <param name="capName">The capability's name.</param>
+    /// <param name="capOrigins">The capability's surviving origins for the native type, or null for the TypeScript version's type.</param>
     public static Literal.Map Revoke(string grantee, string capName, IReadOnlyList<ContentHash>? capOrigins) =>
         WithOrigins(Literal.Map.Of(("action", "revoke"), ("grantee", grantee), ("capName", capName)), capOrigins);
 
-    /// <summary>Makes a version of a capability object count for an object that it is the authority of.</summary>
+    /// <summary>Builds a ref-advance: the operation that applies a version of a capability object to an object that it protects.</summary>
     public static Literal.Map RefAdvance(ContentHash capabilityRef, Dag.Position version) => Authority.ObjectAuthority.AdvanceTo(capabilityRef, version);
 
-    // Peers may define it, since the original lets them: its holders manage nothing, which is not what its name says.
+    // Peers may still define this name, because the TypeScript version allows it. The name would mislead, since its holders manage nothing.
     private static void RequireFree(string capName)
     {
         if (capName != CapabilityType.CreatorManager) return;

@@ -1,6 +1,8 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>A capability at a version: its surviving origins in ordinal order, and its managers.</summary>
+/// <summary>
+/// A capability's definition at a version: its managers, and its surviving origins (the entries that created it and are not deleted) in ordinal order.
+/// </summary>
 internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadOnlyList<string> Managers)
 {
     public static CapabilityRule Of(ReplicatedCapabilities caps, string cap, DagVersion at, DagVersion from)
@@ -9,7 +11,7 @@ internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadO
         return caps.Type.IsOurs ? OfOurs(caps, cap, created, at, from) : OfOriginal(caps, cap, created, at, from);
     }
 
-    // docs/protocol/capabilities.md#origins; of several creations the managers of the first in hash order.
+    // Follows docs/protocol/capabilities.md#origins. If there are several creations, the first in hash order sets the managers.
     private static CapabilityRule OfOriginal(ReplicatedCapabilities caps, string cap, Tag created, DagVersion at, DagVersion from)
     {
         var log = caps.Scope.Log;
@@ -26,8 +28,9 @@ internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadO
         return new(origins, managers ?? []);
     }
 
-    // An origin lives until a delete-cap that names it: in `at`, or concurrent with the whole of `at` and seen by `from`. A creation
-    // above a live origin is not admitted, so live ones are among the highest.
+    // An origin survives until a delete-cap names it.
+    // The deletion counts if it is in `at`, or is in `from` and concurrent with the whole of `at`.
+    // A creation after a surviving origin is refused, so all surviving origins are among the latest creations.
     private static CapabilityRule OfOurs(ReplicatedCapabilities caps, string cap, Tag created, DagVersion at, DagVersion from)
     {
         var log = caps.Scope.Log;
@@ -43,15 +46,15 @@ internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadO
         return new(origins, [.. managers]);
     }
 
-    // The original takes names that every JavaScript object has for initial capabilities, finds no managers under them and throws
-    // for all but creators: as if such a capability had no managers.
+    // The TypeScript version mistakes the built-in property names of JavaScript objects for initial capabilities.
+    // It finds no managers for them, and throws unless the author is a creator. So such a capability is treated as having no managers.
     private static readonly HashSet<string> JavaScriptNames = new(StringComparer.Ordinal)
     {
         "__defineGetter__", "__defineSetter__", "__lookupGetter__", "__lookupSetter__", "__proto__", "constructor", "hasOwnProperty",
         "isPrototypeOf", "propertyIsEnumerable", "toLocaleString", "toString", "valueOf",
     };
 
-    /// <summary>The managers that a creation names.</summary>
+    /// <summary>Returns the managers that a capability's creating entry names.</summary>
     public static string[] ManagersOf(ReplicatedCapabilities caps, string cap, int entry) =>
         entry == 0 ? caps.Create.InitialCaps[cap] : [.. caps.Scope.TagsOf(entry, CapabilityTags.Manager).Select(tag => tag.Value)];
 }

@@ -1,39 +1,44 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Index keys of a capability object's entries: the original's, and some of ours so that views read no payload.</summary>
-/// <remarks>Each replica derives them for itself. Source: docs/protocol/entries.md#covers.</remarks>
+/// <summary>The tag keys by which a capability object's entries are indexed.</summary>
+/// <remarks>
+/// The first four are those of the TypeScript version. The others are added so that views need not read payloads.
+/// Each replica derives the tags itself. Source: docs/protocol/entries.md#covers.
+/// </remarks>
 internal static class CapabilityTags
 {
-    /// <summary>Key id of an added identity.</summary>
+    /// <summary>The key of the tag that holds the key id of an added identity.</summary>
     public const string Ids = "ids";
 
-    /// <summary>Name of a capability that is created or deleted.</summary>
+    /// <summary>The key of the tag that names a created or deleted capability.</summary>
     public const string Caps = "caps";
 
-    /// <summary><c>capability:grantee</c> of a grant or revoke.</summary>
+    /// <summary>The key of the tag that holds <c>capability:grantee</c> of a grant or revoke.</summary>
     public const string Grants = "grants";
 
-    /// <summary>On revokes and deletions.</summary>
+    /// <summary>The key of the tag that marks revokes and deletions, which win over concurrent operations.</summary>
     public const string Barrier = "barrier";
 
-    /// <summary>Ours: the serialized key of an added identity.</summary>
+    /// <summary>The key of the tag that holds the serialized public key of an added identity.</summary>
     public const string PublicKey = "public-key";
 
-    /// <summary>Ours: the author of a grant or revoke.</summary>
+    /// <summary>The key of the tag that names the author of a grant or revoke.</summary>
     public const string Author = "by";
 
-    /// <summary>Ours: the capability of a grant or revoke (names may hold a colon).</summary>
+    /// <summary>
+    /// The key of the tag that names the capability of a grant or revoke. <see cref="Grants"/> is ambiguous, because a name may contain a colon.
+    /// </summary>
     public const string GrantedCap = "granted-cap";
 
-    /// <summary>Ours: an origin that a grant or revoke names.</summary>
+    /// <summary>The key of the tag that holds an origin named by a grant or revoke.</summary>
     public const string Origin = "origin";
 
-    /// <summary>Ours: name of a capability that is created.</summary>
+    /// <summary>The key of the tag that names a created capability.</summary>
     public const string Creates = "creates";
 
-    /// <summary>Ours: a manager of the capability that is created.</summary>
+    /// <summary>The key of the tag that names a manager of the created capability.</summary>
     public const string Manager = "manager";
 
-    /// <summary>Ours, our type: <c>origin:capability</c> that a delete-cap deletes.</summary>
+    /// <summary>The key of the tag that holds <c>origin:capability</c> of a delete-cap. Only the native type has it.</summary>
     public const string Deletes = "deletes";
 }

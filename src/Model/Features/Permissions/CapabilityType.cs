@@ -3,11 +3,13 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Capability objects: the original's <c>hhs/cap_v1</c>, and <c>hhs-actors/cap_v1</c>, which a replay cannot undo.</summary>
+/// <summary>
+/// The two types of capability (permissions) objects: the TypeScript version's <c>hhs/cap_v1</c>, and the native, replay-safe <c>hhs-actors/cap_v1</c>.
+/// </summary>
 /// <remarks>
-/// The two share payload fields, rules and views. Ours differs in what makes authority hold: signatures say object and
-/// position, revoke and delete-cap name the capability's origins that they mean, managers are those of all surviving origins, and the
-/// spelling of keys and signatures is strict. Source: docs/protocol/capabilities.md#the-two-types.
+/// Both share their payload fields, rules and views, but the native type is stricter. Its signatures cover the object and the position.
+/// Its revoke and delete-cap name the origins of the capability. A capability's managers come from all its surviving origins.
+/// Keys and signatures must be canonically encoded. Source: docs/protocol/capabilities.md#the-two-types.
 /// </remarks>
 public sealed class CapabilityType : IReplicatedType
 {
@@ -17,19 +19,23 @@ public sealed class CapabilityType : IReplicatedType
         CreateFormat = CapabilityFormats.Create(typeId, isOurs);
     }
 
-    /// <summary>The original's type: for objects shared with originals. An old signed grant can be appended again after its revocation, by anybody.</summary>
+    /// <summary>
+    /// The type for objects that are shared with the TypeScript version. In this type, anybody can replay an old signed grant after it was revoked.
+    /// </summary>
     public static readonly CapabilityType Original = new("hhs/cap_v1", isOurs: false);
 
-    /// <summary>Our type, the default.</summary>
+    /// <summary>The native type, which is the default.</summary>
     public static readonly CapabilityType Ours = new("hhs-actors/cap_v1", isOurs: true);
 
     /// <inheritdoc/>
     public string TypeId { get; }
 
-    /// <summary>Whether it is our type.</summary>
+    /// <summary>True for the native type, false for the TypeScript version's type.</summary>
     public bool IsOurs { get; }
 
-    /// <summary>False: the original's loader ignores a parent, and an authority has to be found by its own id.</summary>
+    /// <summary>
+    /// Always false, because other objects must find a capability object by its own id, and the TypeScript version's loader ignores a parent.
+    /// </summary>
     public bool CanBeNested => false;
 
     internal PayloadFormat CreateFormat { get; }
@@ -56,7 +62,7 @@ public sealed class CapabilityType : IReplicatedType
         return new ReplicatedCapabilities(scope, this, read);
     }
 
-    /// <summary>Whether a Base64 text is a key whose id is the one given; for our type, in its one spelling and of a suite that we know.</summary>
+    /// <summary>Returns true if a Base64 text is a public key with the given key id. The native type also requires Ed25519 and canonical Base64.</summary>
     internal bool TryReadKey(string text, string keyId)
     {
         if (!PublicKey.TryDecodeBase64(text, out var key, out _) || key.KeyId.ToString() != keyId) return false;
@@ -65,7 +71,7 @@ public sealed class CapabilityType : IReplicatedType
         return key.Suite == Ed25519.Suite.Name && BoundSignature.IsCanonicalBase64(text, serialized);
     }
 
-    /// <summary>The manager name that stands for the creators.</summary>
+    /// <summary>The reserved manager name that means the creators of the capability object.</summary>
     public const string CreatorManager = "creator";
 
     private const int Ed25519SerializedBytes = 4 + 7 + 32;

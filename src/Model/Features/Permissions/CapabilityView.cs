@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>View of a capability object at a version, as judged from a later one.</summary>
+/// <summary>A read-only view of a capability object at one version, as judged from a later version.</summary>
 /// <remarks>Source: docs/protocol/capabilities.md#rules.</remarks>
 public sealed class CapabilityView
 {
@@ -10,31 +10,33 @@ public sealed class CapabilityView
 
     internal CapabilityView(ReplicatedCapabilities caps, ICapabilityJudge judge, DagVersion at) => (_caps, _judge, _at) = (caps, judge, at);
 
-    /// <summary>Whether a key id is a creator's or an enrolled identity's.</summary>
+    /// <summary>Returns true if the key id belongs to a creator or to an enrolled identity.</summary>
     public bool IsIdentity(string keyId) =>
         _caps.IsCreator(keyId) || _caps.Scope.Log.Cover(_at, TagFilter.Of(_caps.Scope.Tag(CapabilityTags.Ids, keyId)), _caps.Scope.IsLive).Count > 0;
 
-    /// <summary>Whether a capability exists.</summary>
+    /// <summary>Returns true if the capability exists.</summary>
     public bool Exists(string capName) => SurvivingOrigins(capName).Count > 0;
 
-    /// <summary>The entries that made the capability and are not undone by a deletion, in ordinal order.</summary>
+    /// <summary>Returns the entries that created the capability and that no deletion has cancelled, in ordinal order.</summary>
     public IReadOnlyList<ContentHash> SurvivingOrigins(string capName) => _judge.RuleOf(capName, _at).Origins;
 
-    /// <summary>The capabilities whose holders may grant and revoke this one; <c>creator</c> stands for the creators, who always may.</summary>
+    /// <summary>
+    /// Returns the capabilities whose holders may grant and revoke the given capability. The name <c>creator</c> means the creators, who always may.
+    /// </summary>
     public IReadOnlyList<string> ManagedBy(string capName) => _judge.RuleOf(capName, _at).Managers;
 
-    /// <summary>Whether an identity holds a capability. Creators hold every one, existing or not.</summary>
+    /// <summary>Returns true if the identity holds the capability. Creators hold every capability, even one that does not exist.</summary>
     public bool HasCapability(string keyId, string capName) => _judge.Has(keyId, capName, _at);
 
-    /// <summary>The capabilities that exist, in ordinal order.</summary>
+    /// <summary>Returns the names of the existing capabilities, in ordinal order.</summary>
     public IReadOnlyList<string> Capabilities() =>
         [.. _caps.Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Where(Exists).Order(StringComparer.Ordinal)];
 
-    /// <summary>Those who hold a capability by grants, in ordinal order; the creators hold it besides.</summary>
+    /// <summary>Returns the key ids that hold the capability through a grant, in ordinal order. Creators also hold it, but are not listed.</summary>
     public IReadOnlyList<string> Holders(string capName) =>
         [.. _caps.Index.GranteesOf(capName).Where(who => !_caps.IsCreator(who) && HasCapability(who, capName)).Order(StringComparer.Ordinal)];
 
-    /// <summary>The enrolled identities, in ordinal order; the creators are known besides.</summary>
+    /// <summary>Returns the key ids of the enrolled identities, in ordinal order. A creator is listed only if it was also enrolled.</summary>
     public IReadOnlyList<string> Identities() =>
         [.. _caps.Scope.TagsWithKey(CapabilityTags.Ids).Select(tag => tag.Value).Where(IsIdentity).Order(StringComparer.Ordinal)];
 }

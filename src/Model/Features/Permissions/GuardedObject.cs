@@ -4,22 +4,25 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>One object of a type of ours: one root, minimal predecessor sets, and optionally an authority.</summary>
+/// <summary>
+/// The base class of native objects, which can have permissions. Their logs have one root, and each entry has a minimal set of predecessors.
+/// </summary>
 /// <remarks>
-/// With an authority, every operation is authored and signed for this object and position (<see cref="BoundSignature"/>), must be
-/// allowed when it is made, and counts in a view only while it is allowed as judged from there. An operation on a nested
-/// object is an operation of the container as well, signed and judged as such. A type supplies what is abstract here and asks
-/// <see cref="Counts"/> which entries count. Source: docs/protocol/views.md#operations, docs/protocol/capabilities.md#authority-of-other-objects.
+/// With permissions, the author signs every operation for this object and position (<see cref="BoundSignature"/>).
+/// The operation must be allowed when it is written, and counts in a view only if it is still allowed as judged from that view.
+/// An operation on a nested object is also an operation of the container, and is signed and judged as such.
+/// A derived type implements the abstract members, and calls <see cref="Counts"/> to learn which entries count.
+/// Source: docs/protocol/views.md#operations, docs/protocol/capabilities.md#authority-of-other-objects.
 /// </remarks>
 public abstract class GuardedObject : ReplicatedObject
 {
-    /// <summary>Opens the object; the create payload has passed <see cref="AuthorityRules"/>.</summary>
+    /// <summary>Opens the object. The create payload must have passed the checks of <see cref="AuthorityRules"/>.</summary>
     protected GuardedObject(ObjectScope scope, Literal.Map create) : base(scope)
     {
         if (AuthorityRules.Read(create) is { } rules) Authority = new(this, rules, isBound: true);
     }
 
-    /// <summary>Who may do what; null where anybody may do anything, unsigned.</summary>
+    /// <summary>The object's permission checks. Null if the object has no permissions, so that anybody may write without a signature.</summary>
     public ObjectAuthority? Authority { get; }
 
     /// <inheritdoc/>
@@ -29,7 +32,7 @@ public abstract class GuardedObject : ReplicatedObject
     public sealed override Verdict Check(Literal payload, DagVersion at)
     {
         if (payload is not Literal.Map map || map.Text("action") is not { } action) return Invalid("an operation is a map with an action");
-        // One root, and minimal covers (docs/protocol/views.md#operations). Otherwise one operation could be spelled in many ways.
+        // Require one root and minimal predecessors (docs/protocol/views.md#operations). Otherwise one operation could be encoded as many different entries.
         if (at.Tips.Length == 0) return Invalid("an operation has predecessors");
         if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
         if (map.TryGet(Nonce, out var nonce) && nonce is not Literal.String { Value.Length: <= NonceUnitsMax })
@@ -44,7 +47,7 @@ public abstract class GuardedObject : ReplicatedObject
         if (!map.Has(SignedPayload.Author) || !map.Has(SignedPayload.Signature)) return Invalid("the operation needs an author and a signature");
         var verdict = CheckOperation(Bare(map), at);
         if (verdict is Verdict.Refused) return verdict;
-        // A refusal is for good, so it goes before what can only be waited for.
+        // A refusal is permanent, so it takes precedence over a verdict to wait.
         var authority = Authority.Check(map, at);
         return authority == Verdict.Valid ? verdict : authority;
     }
@@ -68,28 +71,31 @@ public abstract class GuardedObject : ReplicatedObject
         return payload.Text("action") == ObjectAuthority.RefAdvance ? tags : tags.Concat(DescribeOperation(Bare(payload), entry));
     }
 
-    /// <summary>The payload as it has to be to become an entry on top of a version: with a nonce, and signed where the object has an authority.</summary>
+    /// <summary>Returns the payload to append on top of a version: the operation with a nonce, and with a signature if the object has permissions.</summary>
     public Literal.Map Sign(Literal.Map operation, DagVersion at, SecretKey author)
     {
-        // A ref-advance has no room for a nonce. It needs none: it names its author, and saying it twice says nothing new.
+        // The format of a ref-advance has no nonce. It needs none, because it names its author and repeating it changes nothing.
         var own = operation.Text("action") == ObjectAuthority.RefAdvance ? operation : Scope.Once(operation);
         return Authority is null ? own : BoundSignature.Sign(own, author, Scope, TypeId, Scope.Log.PositionOf(at));
     }
 
-    /// <summary>Which entries count in views from a version, as a predicate for covers; null where all do.</summary>
+    /// <summary>Returns a predicate that tells which entries count in views from a version, or null if all entries count.</summary>
     /// <remarks>
-    /// The create entry always counts. A nested entry counts while it counts for the container too.
-    /// Entries that <see cref="ObjectScope.IsLive"/> leaves out never count. Make one predicate for each view: it remembers its answers.
-    /// Throws <see cref="MissingDependencyException"/> when an authority is not here.
+    /// The create entry always counts. An entry of a nested object counts only while it also counts for the container.
+    /// Entries that <see cref="ObjectScope.IsLive"/> excludes never count. Create one predicate for each view, because it caches its answers.
+    /// Throws <see cref="MissingDependencyException"/> if a capability object is not available locally.
     /// </remarks>
     public Func<int, bool>? Counts(DagVersion from) => Scope.Counting(Authority, from);
 
-    /// <summary>Who wrote an entry, for this object or else for the one it is nested in.</summary>
-    /// <remarks>Null where neither has an authority, and they are in no space.</remarks>
+    /// <summary>Returns the key id of an entry's author, as recorded by this object or by its container.</summary>
+    /// <remarks>Returns null if neither has permissions, and the object is in no space or private object.</remarks>
     public string? AuthorOf(int entry) => Authority?.AuthorOf(entry) ?? Scope.Container?.AuthorOf(entry) ?? Scope.Authors?.Invoke(entry);
 
     /// <inheritdoc/>
-    /// <remarks><c>holds</c>, where there is an authority: whether somebody has a capability, by what counts for this object.</remarks>
+    /// <remarks>
+    /// An object with permissions has the condition <c>holds</c>: an identity has a capability, in the capability object's version that
+    /// applies to this object.
+    /// </remarks>
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind == "holds" ? Authority?.HoldsCondition(argument) : null;
 
     internal sealed override IEnumerable<StateCollection> StateAt(DagVersion at) => WithAuthority(CollectionsAt(at), at);
@@ -97,30 +103,38 @@ public abstract class GuardedObject : ReplicatedObject
     private protected IEnumerable<StateCollection> WithAuthority(IEnumerable<StateCollection> collections, DagVersion at) =>
         Authority is null ? collections : collections.Prepend(AuthorityCollection.Of(Authority, at));
 
-    /// <summary>The collections of the type's own, and of nested objects. <see cref="ReplicatedObject.StateAt"/> has the authority as well.</summary>
+    /// <summary>
+    /// Returns the state collections of the type and of its nested objects. <see cref="ReplicatedObject.StateAt"/> adds the collection for permissions.
+    /// </summary>
     internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [StateCollection.Untold];
 
     internal sealed override Verdict? CheckReadable(DagVersion at) => Authority?.CheckReadable(at) ?? Scope.Container?.CheckReadable(at);
 
-    /// <summary>The revision bound of a delta between two versions; <see cref="ObjectDelta.BoundOf"/>, and the authorities' bounds.</summary>
+    /// <summary>
+    /// Returns the revision bound of a delta between two versions: <see cref="ObjectDelta.BoundOf"/>, lowered to cover changes of permissions.
+    /// </summary>
     protected DagVersion RevisionBoundOf(DagVersion start, DagVersion end) => Scope.RevisionBoundOf(Authority, start, end);
 
-    /// <summary>Whether an operation, free of nonce, author and signature, is valid on top of a version: format and state.</summary>
+    /// <summary>Validates an operation's format, and checks it against the state at a version. The nonce, author and signature are already removed.</summary>
     protected abstract Verdict CheckOperation(Literal.Map operation, DagVersion at);
 
-    /// <summary>The index keys of a valid operation, free of nonce, author and signature, at this object's own level.</summary>
+    /// <summary>
+    /// Returns the tags by which a valid operation is indexed at this object's own nesting level. The nonce, author and signature are already removed.
+    /// </summary>
     protected abstract IEnumerable<Tag> DescribeOperation(Literal.Map operation, ContentHash entry);
 
-    /// <summary>A refusal.</summary>
+    /// <summary>Creates the rejection of an invalid operation.</summary>
     protected static new Reject Invalid(string detail) => ReplicatedObject.Invalid(detail);
 
-    /// <summary>The operation itself: without nonce, author and signature.</summary>
+    /// <summary>Returns the operation without its nonce, author and signature.</summary>
     internal static Literal.Map Bare(Literal.Map payload) => payload.Without(Nonce).Without(SignedPayload.Author).Without(SignedPayload.Signature);
 
-    /// <summary>Field that any operation may carry: a text that tells it from the same operation of another writer on the same version.</summary>
-    /// <remarks>On a node <see cref="Sign"/> puts it into every operation. Without it two such operations have one hash, so they are one entry.</remarks>
+    /// <summary>The name of an optional field of any operation. Its text distinguishes equal operations that two writers base on the same version.</summary>
+    /// <remarks>
+    /// On a node, <see cref="Sign"/> adds the field to every operation. Without it, two such operations have the same hash, and become one entry.
+    /// </remarks>
     public const string Nonce = "nonce";
 
-    /// <summary>Longest nonce, in UTF-16 units.</summary>
+    /// <summary>The maximum length of a nonce, in UTF-16 code units.</summary>
     public const int NonceUnitsMax = 64;
 }

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>Holders of capabilities, as key id and name.</summary>
+/// <summary>The JSON converter for pairs of a capability name and its holder's key id.</summary>
 [EditorBrowsable(Never)] public sealed class HoldersConverter : TuplesConverter<(string CapName, string KeyId)>
 {
     /// <inheritdoc/>

@@ -3,13 +3,14 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>Authority of one object: which of its entries count, by the capabilities that their authors held.</summary>
+/// <summary>The permission checks of one object: decides which of its entries count, by the capabilities that their authors held.</summary>
 /// <remarks>
-/// A write whose author lost the right at the same time stays in the log, and counts no more in views that know of the loss.
-/// The observed version is data of the observer's own log: a <c>ref-advance</c> entry names it, only forward, as a barrier. An entry
-/// E is judged, in views from a version V, by the capabilities at what E knew (and what ref-advances concurrent with it, seen from V,
-/// say) as judged from what V knows. Before the first ref-advance that is the capability object's create entry, when only its
-/// creators can do anything. Source: docs/protocol/capabilities.md#authority-of-other-objects.
+/// <para>If an author loses a right concurrently with a write, the write stays in the log. It no longer counts in views that know of the loss.</para>
+/// <para>The object's own log records which version of the capability object applies. A <c>ref-advance</c> entry names that version.
+/// It can only move the version forward, and it is a barrier, so it also applies to concurrent entries.</para>
+/// <para>A view from version V judges an entry E by the capabilities at the version that E knew, combined with the versions named by V's ref-advances
+/// that are concurrent with E. Those capabilities are judged from the version that V knows. Before the first ref-advance, the capability object's
+/// create entry applies, so only its creators hold capabilities. Source: docs/protocol/capabilities.md#authority-of-other-objects.</para>
 /// </remarks>
 public sealed class ObjectAuthority
 {
@@ -17,10 +18,12 @@ public sealed class ObjectAuthority
     private readonly ContentHash? _reference;
     private readonly bool _isBound;
 
-    /// <summary>The authority of an object.</summary>
-    /// <param name="owner">The object.</param>
-    /// <param name="rules">What its create payload says.</param>
-    /// <param name="isBound">Whether signatures are bound to object and position, as in our types; else as the original has them.</param>
+    /// <summary>Creates the permission checks of an object.</summary>
+    /// <param name="owner">The protected object.</param>
+    /// <param name="rules">The rules from the object's create payload.</param>
+    /// <param name="isBound">
+    /// True if signatures cover the object and position, as in native types. False for the signatures of the TypeScript version.
+    /// </param>
     internal ObjectAuthority(ReplicatedObject owner, AuthorityRules rules, bool isBound)
     {
         (_owner, Rules, _isBound) = (owner, rules, isBound);
@@ -28,28 +31,28 @@ public sealed class ObjectAuthority
         RefTag = new("ref", rules.CapabilityRef);
     }
 
-    /// <summary>What the create payload says.</summary>
+    /// <summary>The permission rules from the object's create payload.</summary>
     public AuthorityRules Rules { get; }
 
-    /// <summary>The capability object's id; none if the create payload names no possible id, and then nothing is ever allowed.</summary>
+    /// <summary>The id of the capability object. The list is empty if the create payload has no valid id, and then no operation is ever allowed.</summary>
     public IReadOnlyList<ContentHash> References => _reference is { } id ? [id] : [];
 
-    /// <summary>The version of the capability object that counts at a version of this one, as judged from a later one.</summary>
-    /// <exception cref="MissingDependencyException">The capability object is not here, or lacks an entry.</exception>
+    /// <summary>Returns the version of the capability object that applies at a version of this object, as judged from a later version.</summary>
+    /// <exception cref="MissingDependencyException">The capability object, or one of its entries, is not available locally.</exception>
     public Position RefVersion(DagVersion at, DagVersion from)
     {
         var caps = Capabilities();
         return caps.Scope.Log.PositionOf(Resolve(caps, at, from));
     }
 
-    /// <summary>Which entries count in views from a version.</summary>
-    /// <exception cref="MissingDependencyException">The capability object is not here, or lacks an entry.</exception>
+    /// <summary>Returns a predicate that tells which entries count in views from a version.</summary>
+    /// <exception cref="MissingDependencyException">The capability object, or one of its entries, is not available locally.</exception>
     public Func<int, bool> Counts(DagVersion from)
     {
         if (Log.CountsAll) return _ => true;
         if (_owner.Scope.Parent is null && CheckReadable(from) is Verdict.Waiting(var on)) throw new MissingDependencyException(on);
-        // Of what is nested it is looked for when an entry needs it. Where nobody has written yet none does, and one that names what does not exist
-        // must not keep its container from being read.
+        // A nested object looks up its capability object only when an entry needs it.
+        // So a nested object without writes that names a missing capability object cannot make its container unreadable.
         ICapabilities? caps = null;
         DagVersion? refFrom = null;
         AdvanceJudge? advances = null;
@@ -62,7 +65,8 @@ public sealed class ObjectAuthority
 
         bool Judge(int entry)
         {
-            if (Log.IsOfBase(entry) || AuthorTag(entry) is not { } by) return true;   // the create entry, and what was judged before it came here
+            // The create entry always counts, and the entries of a snapshot were judged before it was made.
+            if (Log.IsOfBase(entry) || AuthorTag(entry) is not { } by) return true;
             if (!Rules.Requirements.TryGetValue(by.Action, out string? capability)) return true;
             caps ??= Capabilities();
             refFrom ??= Resolve(caps, from, from);
@@ -71,42 +75,48 @@ public sealed class ObjectAuthority
         }
     }
 
-    /// <summary>The entries of the capability object that count at a version: those that the latest ref-advances name, or its id.</summary>
-    /// <remarks>Read from this object's log alone.</remarks>
+    /// <summary>
+    /// Returns the entries of the capability object that the latest ref-advances at a version name. Without a ref-advance, returns its create entry.
+    /// </summary>
+    /// <remarks>Reads only this object's log, so the capability object need not be available.</remarks>
     internal Position NamedAt(DagVersion at)
     {
         ContentHash[] named = [.. Advances(at).SelectMany(advance => _owner.Scope.TagsOf(advance, RefVersionKey)).Select(tag => tag.ValueAsHash!.Value)];
         return Position.Of(named.Length > 0 ? named : [.. References]);
     }
 
-    /// <summary>The latest ref-advances at a version.</summary>
+    /// <summary>Returns the latest ref-advances at a version.</summary>
     internal IReadOnlyList<int> Advances(DagVersion at) => Log.Cover(at, AdvanceFilter, _owner.Scope.IsLive);
 
-    /// <summary>Finds the ref-advances of the object.</summary>
+    /// <summary>The filter that matches this object's ref-advances.</summary>
     internal TagFilter AdvanceFilter => TagFilter.Of(Own(RefTag));
 
     internal ObjectScope Scope => _owner.Scope;
 
-    /// <summary>The ref-advance to the version that counts already: it says nothing.</summary>
+    /// <summary>Builds a ref-advance to the version that already applies. The operation changes nothing.</summary>
     internal Literal.Map SameAgain(DagVersion at)
     {
         var caps = Capabilities();
         return AdvanceTo(caps.Scope.Id, caps.Scope.Log.PositionOf(caps.Scope.Log.MinimalCover(Resolve(caps, at, at))));
     }
 
-    /// <summary>Who wrote an entry; null for the create entry.</summary>
+    /// <summary>Returns the key id of an entry's author, or null for the create entry.</summary>
     public string? AuthorOf(int entry) => AuthorTag(entry)?.Author;
 
-    /// <summary>Why views at a version cannot be read yet, or ever; null when they can. To be asked before anything below.</summary>
-    /// <remarks>Earlier versions of the capability object are in the history of what counts at this one, so they are here too.</remarks>
+    /// <summary>Returns the reason why views at a version cannot be read yet, or ever. Returns null if they can. Call this before the other checks.</summary>
+    /// <remarks>
+    /// Earlier views are then readable too, because their versions of the capability object are in the history of the version that applies.
+    /// </remarks>
     internal Verdict? CheckReadable(DagVersion at)
     {
         if (Find(out var caps) is { } missing) return missing;
         return Resolve(caps, at, at, out _) is { } lacking ? new Verdict.Waiting(lacking) : null;
     }
 
-    /// <summary>The condition that somebody has a capability, at what counts of the capability object; null if the argument is something else.</summary>
-    /// <remarks>Only a ref-advance can change it, and that can change every condition.</remarks>
+    /// <summary>
+    /// Creates the condition that an identity has a capability in the applied version of the capability object. Returns null for an invalid argument.
+    /// </summary>
+    /// <remarks>The condition names no operation that falsifies it. Only a ref-advance can change it, and a ref-advance can change every condition.</remarks>
     internal Condition? HoldsCondition(Literal argument) => TryReadHolds(argument, out string keyId, out string capability)
         ? new((at, from) =>
         {
@@ -125,7 +135,7 @@ public sealed class ObjectAuthority
         return true;
     }
 
-    /// <summary>Whether an authored operation is signed and allowed on top of a version.</summary>
+    /// <summary>Checks that an operation has a valid signature, and that its author may write it on top of a version.</summary>
     internal Verdict Check(Literal.Map payload, DagVersion at)
     {
         var caps = Capabilities();
@@ -133,7 +143,7 @@ public sealed class ObjectAuthority
         return WhyNotAllowed(payload, at) is { } why ? why : Verdict.Valid;
     }
 
-    /// <summary>Why the author of an operation lacks the right to it at a version; null where he has it.</summary>
+    /// <summary>Returns the reason why the author may not write the operation at a version, or null if the author may.</summary>
     internal Reject? WhyNotAllowed(Literal.Map payload, DagVersion at)
     {
         if (!Rules.Requirements.TryGetValue(payload.Text("action")!, out string? capability)) return null;
@@ -143,7 +153,7 @@ public sealed class ObjectAuthority
         return caps.HasCapability(author, capability, version, version) ? null : Invalid($"author '{author}' does not have capability '{capability}'");
     }
 
-    /// <summary>The index keys of an operation's author, and of a ref-advance.</summary>
+    /// <summary>Returns the tag that names an operation's author, and the further tags of a ref-advance.</summary>
     internal IEnumerable<Tag> Describe(Literal.Map payload)
     {
         string action = payload.Text("action")!;
@@ -155,11 +165,13 @@ public sealed class ObjectAuthority
         foreach (var hash in hashes!) yield return new Tag(RefVersionKey, hash);
     }
 
-    /// <summary>The rule set of the capability object, found or assumed; null if that is not here, or of our type.</summary>
+    /// <summary>The rule set of the capability object, whether detected or assumed. Null if that object is not available, or has the native type.</summary>
     internal RuleSet? ObservedRules => Find(out var caps) is null && caps.Scope.Rules != RuleSet.Ours ? caps.Scope.Rules : null;
 
-    /// <summary>The rule set of the capability object, once that is found; else the one in whose way a creator of that has signed.</summary>
-    /// <remarks>Nobody else can write before. A nested object goes with its root, so there the signature alone tells.</remarks>
+    /// <summary>
+    /// Returns the capability object's rule set if it is already detected. Otherwise detects the rule set from the signature of one of its creators.
+    /// </summary>
+    /// <remarks>Until then only creators can write. A nested object follows its root's rule set, so for a nested object only the signature is used.</remarks>
     internal RuleSet? RulesToldBy(Literal.Map payload, Position prevEntryHashes)
     {
         if (Find(out var caps) is not null) return null;
@@ -168,7 +180,7 @@ public sealed class ObjectAuthority
         return OriginalSignature.RulesOf(payload, key, _owner.Scope, prevEntryHashes);
     }
 
-    /// <summary>The signature that <see cref="Check"/> will check; null where its key is not known yet.</summary>
+    /// <summary>Returns the signature that <see cref="Check"/> will verify, or null if the author's key is not known yet.</summary>
     internal SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)
     {
         if (Find(out var caps) is not null) return null;
@@ -177,17 +189,17 @@ public sealed class ObjectAuthority
         return OriginalSignature.ClaimOf(payload, key, _owner.Scope, prevEntryHashes);
     }
 
-    /// <summary>Whether a ref-advance is well-formed, forward, signed and allowed on top of a version.</summary>
+    /// <summary>Checks that a ref-advance on top of a version is well-formed, moves forward, is signed, and is allowed for its author.</summary>
     internal Verdict CheckRefAdvance(Literal.Map payload, DagVersion at)
     {
         if (!RefAdvanceFormat.Accepts(_isBound ? payload : Known(payload)))
             return Invalid(RefAdvanceFormat.Refusal(payload, "a ref-advance has a field missing or out of bounds"));
         if (payload.Text("refId") != Rules.CapabilityRef) return Invalid("the ref-advance is not about the object's capability object");
-        // The original throws on a value other than "" and calls {} and what is no hash "not monotonic".
+        // The TypeScript version throws on a value other than "". It reports an empty map, or a key that is not a hash, as "not monotonic".
         if (!Position.TryRead(payload["refVersion"], Limits.PrevEntryHashesMax, out var hashes, out var why)) return why;
         if (hashes.Count == 0) return Invalid("the ref-advance names no version");
         if (_owner.Scope.Rules.JudgesRefAdvances) return CheckImport(payload, hashes, at);
-        // A stranger could name versions that will never be: so first whether the author may name any.
+        // Check the author's right before waiting for the named version, because a stranger could name versions that will never exist.
         var caps = Capabilities();
         if (CheckSignature(caps, payload, at, isOpen: false, out string author) is { } verdict) return verdict;
         var version = Resolve(caps, at, at);
@@ -199,13 +211,14 @@ public sealed class ObjectAuthority
         return CheckMonotone(caps, advanced!, at) is { } backwards ? backwards : Verdict.Valid;
     }
 
-    /// <summary>The payload that makes a version of the capability object count.</summary>
+    /// <summary>Builds the ref-advance that applies a version of the capability object.</summary>
     internal static Literal.Map AdvanceTo(ContentHash capabilityRef, Position version) =>
         Literal.Map.Of(("action", RefAdvance), ("refId", capabilityRef.ToString()), ("refVersion", version.ToLiteral()));
 
-    /// <summary>The lower bound of change for this object between two versions, given the bound of its own log.</summary>
+    /// <summary>Lowers the revision bound of this object's log between two versions, so that it also covers changes of permissions.</summary>
     /// <remarks>
-    /// Below it an entry counts as it did: each ref-advance that bears on it is there too, and imports nothing but what the capability object says as before.
+    /// Entries below the result count the same in both versions. Every ref-advance that affects them is also below the result,
+    /// and imports only a part of the capability object whose answers are unchanged.
     /// </remarks>
     internal DagVersion BoundOf(DagVersion bound, DagVersion start, DagVersion end)
     {
@@ -225,7 +238,7 @@ public sealed class ObjectAuthority
         return DagVersion.Empty;
     }
 
-    // The author's right is judged at the version that he imports, so that has to be here first.
+    // The author's right is judged at the imported version, so that version must be available first.
     private Verdict CheckImport(Literal.Map payload, Position hashes, DagVersion at)
     {
         var caps = Capabilities();
@@ -242,7 +255,7 @@ public sealed class ObjectAuthority
     private bool MayAdvance(ICapabilities caps, string author, DagVersion at) =>
         (Rules.RefAdvanceCreators && caps.IsCreator(author)) || Rules.RefAdvance.Any(capability => caps.HasCapability(author, capability, at, at));
 
-    // At or above what counts at each predecessor separately.
+    // The new version must include the version that applies at each predecessor. Each predecessor is checked separately.
     private Reject? CheckMonotone(ICapabilities caps, DagVersion advanced, DagVersion at)
     {
         var points = new List<DagVersion>();
@@ -255,7 +268,8 @@ public sealed class ObjectAuthority
         return null;
     }
 
-    // The lowest ref-advances at a version that import more than another one of the capability object: they only go forward, so all below import less.
+    // Returns the earliest ref-advances at a version that import entries outside the stable version.
+    // Ref-advances only move forward, so all earlier ones stay within it.
     private List<int> LowestAbove(ICapabilities caps, DagVersion stable, DagVersion at)
     {
         var lowest = new List<int>();
@@ -273,15 +287,16 @@ public sealed class ObjectAuthority
         bool IsAbove(int advance) => !RefTips(caps, advance).All(tip => caps.Scope.Log.Includes(stable, tip));
     }
 
-    // The original takes further fields in a ref-advance; our types do not.
+    // Removes unknown fields. The TypeScript version accepts them in a ref-advance, but native types do not.
     private static Literal.Map Known(Literal.Map payload) => Literal.Map.FromPairs([.. payload.Entries.ToArray().Where(e => RefAdvanceFields.Contains(e.Key))]);
 
     private Verdict? CheckSignature(ICapabilities caps, Literal.Map payload, DagVersion at, bool isOpen, out string author)
     {
         author = payload.Text(SignedPayload.Author) ?? "";
         if (!KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
-        // An identity is never removed, so a key that is not known can only become known. That comes too late where a capability is needed:
-        // only enrolled keys are granted one, and the version that counts is here.
+        // Identities are never removed, so an unknown key may become known later, and the entry can wait.
+        // Waiting is useless if the operation needs a capability: only enrolled keys are granted one, and the version that applies is
+        // already available.
         if (!caps.TryGetKey(author, out var key))
             return isOpen ? new Verdict.Waiting(Dependency.OnObject(caps.Scope.Id)) : Invalid($"author '{author}' is not an identity");
         Reject why = default;
@@ -305,14 +320,15 @@ public sealed class ObjectAuthority
     {
         null => caps,
         Verdict.Waiting(var on) => throw new MissingDependencyException(on),
-        // Nothing was ever admitted under an authority that cannot be one, but the create entry is there to be looked at.
+        // No operation is ever admitted with an invalid capabilityRef, but a caller can still read the create entry.
         _ => throw new InvalidOperationException("the object's capabilityRef is not a capability object"),
     };
 
     private DagVersion Resolve(ICapabilities caps, DagVersion at, DagVersion from) =>
         Resolve(caps, at, from, out var version) is { } missing ? throw new MissingDependencyException(missing) : version;
 
-    // Which version counts: the union of what is named; its minimal cover where the rule set judges ref-advances.
+    // Computes the version that applies: the union of the versions that the ref-advances name.
+    // If the rule set judges ref-advances, the union is reduced to its heads.
     private Dependency? Resolve(ICapabilities caps, DagVersion at, DagVersion from, out DagVersion version)
     {
         var tips = new HashSet<int>();
@@ -362,10 +378,10 @@ public sealed class ObjectAuthority
 
     private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
 
-    /// <summary>The operation that makes a later version of the capability object count.</summary>
+    /// <summary>The name of the operation that applies a later version of the capability object.</summary>
     public const string RefAdvance = "ref-advance";
 
-    /// <summary>Tag key of an entry's author; the operation's name follows.</summary>
+    /// <summary>The prefix of the tag key for an entry's author. The operation's name follows the prefix.</summary>
     internal const string AuthorKey = "by-";
 
     /// <summary>Tag key of the hashes that a ref-advance names.</summary>

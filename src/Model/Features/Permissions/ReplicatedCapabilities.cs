@@ -6,7 +6,7 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>One capability object: who is known, which capabilities there are, and who holds them.</summary>
+/// <summary>A capability (permissions) object: records the enrolled identities, the capabilities, and the holders of each capability.</summary>
 /// <remarks>Source: docs/protocol/capabilities.md.</remarks>
 public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType type, CapabilityCreate create) : ReplicatedObject(scope), ICapabilities
 {
@@ -16,56 +16,58 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     /// <inheritdoc/>
     public override string TypeId => Type.TypeId;
 
-    /// <summary>The original's type or ours.</summary>
+    /// <summary>The object's type: the native type, or the TypeScript version's type.</summary>
     public CapabilityType Type { get; } = type;
 
-    /// <summary>What the create payload says.</summary>
+    /// <summary>The parsed create payload.</summary>
     public CapabilityCreate Create { get; } = create;
 
     internal CapabilityIndex Index { get; } = new(scope);
 
-    // A revoke counts beside all that a version names. Whoever named an old entry as well, which the revoke stands on, would escape it;
-    // in the original's type that is so.
-    /// <summary>What holds at a version, as judged from a later one.</summary>
+    // A revoke applies to a version only if it is concurrent with all entries that the version names.
+    // A writer could escape the revoke by also naming an old entry from its history.
+    // The native type drops such entries, but the TypeScript version's type does not.
+    /// <summary>Returns a view of the capabilities at a version, as judged from a later version.</summary>
     public CapabilityView View(DagVersion at, DagVersion from)
     {
-        // Verdicts on slots are kept for what is judged from, so that has to have all that is asked about.
+        // Verdicts on slots are computed for the version that is judged from, so that version must include the queried version.
         if (Scope.Rules.HasCapabilitySlots && !Scope.Log.Includes(from, at)) from = Scope.Log.VersionOf([.. from.Tips, .. at.Tips]);
         return new(this, JudgeFrom(from), Type.IsOurs ? Scope.Log.MinimalCover(at) : at);
     }
 
-    /// <summary>What holds at a version, as known at that version.</summary>
+    /// <summary>Returns a view of the capabilities at a version, as judged from that same version.</summary>
     public CapabilityView View(DagVersion at) => View(at, at);
 
     bool ICapabilities.HasCapability(string keyId, string capability, DagVersion at, DagVersion from) => View(at, from).HasCapability(keyId, capability);
 
     DagVersion ICapabilities.BoundOf(DagVersion start, DagVersion end) => BoundOf(start, end);
 
-    /// <summary>A version at and below which who holds what is the same, as judged from either of two versions.</summary>
+    /// <summary>Returns a version at and below which all holders are the same, as judged from either of two versions.</summary>
     internal DagVersion BoundOf(DagVersion start, DagVersion end) => JudgeFrom(end).BoundOf(start);
 
-    /// <summary>Whether a key id is a creator's.</summary>
+    /// <summary>Returns true if the key id belongs to a creator.</summary>
     public bool IsCreator(string keyId) => Create.Creators.ContainsKey(keyId);
 
-    /// <summary>The key of a creator, or of an identity that any entry of the log adds.</summary>
-    /// <remarks>Not a matter of versions: as in the original, a key is known once it is in the log.</remarks>
+    /// <summary>Finds the public key of a creator, or of an identity that any entry of the log adds. Returns false if the key is unknown.</summary>
+    /// <remarks>The result depends on no version. As in the TypeScript version, a key is known as soon as it is in the log.</remarks>
     public bool TryGetKey(string keyId, [NotNullWhen(true)] out PublicKey? key)
     {
         if (Create.Creators.TryGetValue(keyId, out key) || _keys.TryGetValue(keyId, out key)) return true;
         if (!Index.TryGetIdentity(keyId, out int entry)) return false;
         string text = Scope.TagsOf(entry, CapabilityTags.PublicKey).First().Value;
-        if (!PublicKey.TryDecodeBase64(text, out key, out _)) return false;   // admitted ones are keys
+        // This cannot fail, because the key was validated when its entry was admitted.
+        if (!PublicKey.TryDecodeBase64(text, out key, out _)) return false;
         if (_keys.Count >= KeysHeldMax) _keys.Clear();
         _keys.Add(keyId, key);
         return true;
     }
 
-    /// <summary>The payload as it has to be to become an entry on top of a version: signed.</summary>
+    /// <summary>Signs an operation, and returns the payload to append on top of a version.</summary>
     public Literal.Map Sign(Literal.Map operation, DagVersion at, SecretKey author) => Type.IsOurs
         ? BoundSignature.Sign(operation, author, Scope, TypeId, Scope.Log.PositionOf(at))
         : OriginalSignature.Sign(operation, author, Scope, Scope.Log.PositionOf(at));
 
-    // The order of docs/protocol/capabilities.md#payloads: format, key binding, signature, then existence and authority. Every verdict is for good.
+    // Checks in the order of docs/protocol/capabilities.md#payloads: format, key binding, signature, then existence and rights. Every verdict is permanent.
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at)
     {
@@ -77,7 +79,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
             return Invalid("the key is none, or does not have the key id");
         string author = map.Text(SignedPayload.Author)!;
         if (!KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
-        // Only who is enrolled is granted anything. The history of the entry is here, so its author holds nothing there, whatever comes later.
+        // Only enrolled identities get grants, and the entry's whole history is available. So an unknown author holds no capability, whatever arrives later.
         if (!TryGetKey(author, out var key)) return Invalid($"author '{author}' is not an identity");
         Reject why = default;
         bool good = Type.IsOurs
@@ -98,14 +100,18 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
             .Concat(Latest(at, CapabilityTags.Ids, grantee)).Concat(Latest(at, CapabilityTags.Grants, PairOf(grantee, cap)));
     }
 
-    /// <summary>The entries that make somebody's rights at a version: the last about each capability that they were ever granted.</summary>
+    /// <summary>
+    /// Returns the entries that determine an identity's rights at a version: the latest entries about each capability that it was ever granted or lost.
+    /// </summary>
     internal IEnumerable<int> RightsOf(string who, DagVersion at) => IsCreator(who) ? []
         : Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Distinct().Where(cap => Index.GranteesOf(cap).Contains(who))
             .SelectMany(cap => Latest(at, CapabilityTags.Caps, cap).Concat(Latest(at, CapabilityTags.Grants, PairOf(who, cap))));
 
     private IReadOnlyList<int> Latest(DagVersion at, string key, string value) => Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(key, value)));
 
-    /// <summary>Makes somebody known who is known. Whoever may not do that can write nothing that says nothing.</summary>
+    /// <summary>
+    /// Builds an operation without effect, which enrolls an identity that is already known. Returns null if the author may not enroll identities.
+    /// </summary>
     internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author)
     {
         if (!View(at).HasCapability(author.KeyId.ToString(), Create.EnrollCapability)) return null;
@@ -116,7 +122,10 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     internal override Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
 
-    /// <summary>The rule set in whose way a creator signed an operation: creators decide about the object, and nobody else can sign for them.</summary>
+    /// <summary>
+    /// Detects the rule set from a creator's signature on an operation.
+    /// Only creators count, because they control the object and nobody else can sign for them.
+    /// </summary>
     internal override RuleSet? RulesToldBy(Literal.Map payload, Position prevEntryHashes)
     {
         if (Type.IsOurs || payload.Text(SignedPayload.Author) is not { } author || !Create.Creators.TryGetValue(author, out var key)) return null;
@@ -130,7 +139,10 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         return OriginalSignature.ClaimOf(payload, key, Scope, prevEntryHashes);
     }
 
-    /// <summary>Whether an operation whose author is known to be its author is valid on top of a version: all but position and signature.</summary>
+    /// <summary>
+    /// Validates an operation whose signature the caller has verified.
+    /// Checks everything except the position and the signature, and returns null if it is valid.
+    /// </summary>
     internal Reject? CheckAuthored(Literal.Map map, DagVersion at)
     {
         if (map.Text("action") is not { } action || CapabilityFormats.Operation(action, Type.IsOurs) is not { } format)
@@ -141,7 +153,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         return CheckAllowed(map, at) is Verdict.Refused(var why) ? why : null;
     }
 
-    /// <summary>Existence, authority and origins: what is left to check of an operation whose format and signature are good.</summary>
+    /// <summary>Checks existence, rights and origins for an operation whose format and signature are valid.</summary>
     internal Verdict CheckAllowed(Literal.Map map, DagVersion at)
     {
         var view = View(at);
@@ -168,7 +180,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
                 return Manages(view, author, cap) ? CheckOrigins(map, cap, view) : Invalid($"author '{author}' may not manage '{cap}'");
             default:
                 if (!view.Exists(cap)) return Invalid($"capability '{cap}' does not exist");
-                // "a" + ":" + "b:key" is "a:b" + ":" + "key": only with a key id does the pair's index key say which is meant.
+                // Require a key id, because otherwise the pair's tag is ambiguous: "a" + ":" + "b:key" equals "a:b" + ":" + "key".
                 if (Type.IsOurs && !KeyId.TryParse(map.Text("grantee")!, out _)) return Invalid("the grantee is not a key id");
                 return Manages(view, author, cap) ? CheckOrigins(map, cap, view) : Invalid($"author '{author}' may not manage '{cap}'");
         }
@@ -192,7 +204,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         {
             bool holds = View(at, from).HasCapability(keyId, capability);
             return (holds, holds);
-        }, operation => !IsCreator(keyId) && operation.Text("action") != "add-identity");   // even a grant lengthens a question, which has limits
+        // Even a grant can falsify the condition, because it can push the query over its limits.
+        }, operation => !IsCreator(keyId) && operation.Text("action") != "add-identity");
     }
 
     private Verdict? CheckPosition(DagVersion at)
@@ -244,7 +257,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     internal static string PairOf(string grantee, string capName) => $"{capName}:{grantee}";
 
-    // The last few versions that were judged from: an observer asks for many entries from one of its versions.
+    // Caches the evaluators of the last few versions, because a protected object checks many entries from the same version.
     internal ICapabilityJudge JudgeFrom(DagVersion from)
     {
         for (int i = 0; i < _judges.Count; i++)

@@ -1,6 +1,8 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Judge of capabilities that are slots, on or off, as originals have them since autumn 2026.</summary>
+/// <summary>
+/// Decides which identity holds which capability if capabilities are slots that are on or off, as in the TypeScript version since autumn 2026.
+/// </summary>
 /// <remarks>Source: docs/protocol/capabilities.md#capabilities-as-slots.</remarks>
 internal sealed class SlotJudge : ICapabilityJudge
 {
@@ -23,14 +25,14 @@ internal sealed class SlotJudge : ICapabilityJudge
     {
         if (_caps.IsCreator(who)) return true;
         if (at.Tips.Length != 1) return Find();
-        // Many entries of another object were written on one version of this.
+        // Cache the answer, because many entries of a protected object refer to the same version of the capability object.
         var key = (who, cap, at.Tips[0]);
         return _answers.TryGetValue(key, out bool known) ? known : _answers[key] = Find();
 
         bool Find() => RuleOf(cap, at).Origins.Count > 0 && HasGrant(ReplicatedCapabilities.PairOf(who, cap), at);
     }
 
-    // The highest live operations are grants, and no live revoke is concurrent.
+    // Returns true if the latest live operations on the pair are all grants, and no live revoke is concurrent with the version.
     private bool HasGrant(string pair, DagVersion at)
     {
         var operations = TagFilter.Of(_caps.Scope.Tag(CapabilityTags.Grants, pair));
@@ -54,11 +56,13 @@ internal sealed class SlotJudge : ICapabilityJudge
     /// <inheritdoc/>
     public DagVersion BoundOf(DagVersion before) => SlotRevisions.BoundOf(_caps, (SlotJudge)_caps.JudgeFrom(before), this);
 
-    /// <summary>Whether a grant or revoke, by its entry, counts.</summary>
+    /// <summary>Returns true if the grant or revoke with the given entry number counts.</summary>
     public bool IsLive(int entry) => _verdicts.IsLive(entry);
 
-    /// <summary>The capability at a version: off if a deletion is among the latest that was done to it, or concurrent with the version.</summary>
-    /// <remarks>Only creators make and delete capabilities, so that needs no verdict.</remarks>
+    /// <summary>
+    /// Returns a capability's definition at a version. It is off if a deletion is among its latest operations, or is concurrent with the version.
+    /// </summary>
+    /// <remarks>Only creators create and delete capabilities, so these operations need no verdict.</remarks>
     public static CapabilityRule RuleOf(ReplicatedCapabilities caps, string cap, DagVersion at, DagVersion from)
     {
         var log = caps.Scope.Log;
@@ -67,7 +71,7 @@ internal sealed class SlotJudge : ICapabilityJudge
         var created = caps.Scope.Tag(CapabilityTags.Creates, cap);
         if (latest.Count == 0 || latest.Any(entry => !log.TagsOf(entry).Contains(created))) return Off;
         if (caps.Scope.ConcurrentCover(from, at, named.With(caps.Scope.Tag(CapabilityTags.Barrier, "t")), caps.Scope.IsLive).Count > 0) return Off;
-        // In ordinal order of the hashes, of which the greatest says who manages.
+        // The creations are in ordinal hash order, and the one with the greatest hash sets the managers.
         return new([.. latest.Select(log.HashOf)], CapabilityRule.ManagersOf(caps, cap, latest[^1]));
     }
 

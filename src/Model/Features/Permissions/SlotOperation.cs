@@ -1,9 +1,9 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Grant or revoke, and whether it is live.</summary>
-/// <param name="pair">What it grants or revokes.</param>
-/// <param name="at">The entry, as a version.</param>
-/// <param name="isRevoke">Whether it is a revoke.</param>
+/// <summary>A grant or revoke, with its verdict: live (it counts) or void.</summary>
+/// <param name="pair">The identity and capability that the operation is about.</param>
+/// <param name="at">The version whose only head is the operation's entry.</param>
+/// <param name="isRevoke">True for a revoke, false for a grant.</param>
 internal sealed class SlotOperation(SlotPair pair, DagVersion at, bool isRevoke)
 {
     public SlotPair Pair { get; } = pair;
@@ -14,38 +14,38 @@ internal sealed class SlotOperation(SlotPair pair, DagVersion at, bool isRevoke)
 
     public bool IsRevoke { get; } = isRevoke;
 
-    /// <summary>Whether its author holds one of the capabilities that manage its own: it is live if the answer to one is yes.</summary>
+    /// <summary>One query for each managing capability, asking whether the author holds it. The operation is live if any answer is yes.</summary>
     public List<SlotQuestion> Asks { get; } = [];
 
-    /// <summary>The verdict; null as long as it is open.</summary>
+    /// <summary>The verdict, or null while the operation is undecided.</summary>
     public bool? IsLive { get; set; }
 
-    /// <summary>Whether it waits to be looked at.</summary>
+    /// <summary>True while the operation is in the queue for evaluation.</summary>
     public bool IsQueued { get; set; }
 
-    /// <summary>Its place in the group that is being looked at; -1 for none.</summary>
+    /// <summary>The operation's index in the group that is being split into components, or -1 outside that group.</summary>
     public int Place { get; set; } = -1;
 }
 
-/// <summary>Identity and capability, with all grants and revokes.</summary>
+/// <summary>A pair of identity and capability, with all its grants and revokes.</summary>
 internal sealed class SlotPair(string name)
 {
-    /// <summary>See <see cref="ReplicatedCapabilities.PairOf"/>.</summary>
+    /// <summary>The pair's name, as returned by <see cref="ReplicatedCapabilities.PairOf"/>.</summary>
     public string Name { get; } = name;
 
     public List<SlotOperation> Grants { get; } = [];
 
     public List<SlotOperation> Revokes { get; } = [];
 
-    /// <summary>The live ones, in the order in which they were found to be.</summary>
+    /// <summary>The operations of this kind that are live, in the order in which they were decided.</summary>
     public List<SlotOperation> LiveGrants { get; } = [];
 
     /// <inheritdoc cref="LiveGrants"/>
     public List<SlotOperation> LiveRevokes { get; } = [];
 
-    /// <summary>How many grants are void.</summary>
+    /// <summary>The number of void grants.</summary>
     public int VoidGrants { get; set; }
 
-    /// <summary>Operations without a verdict that ask about this.</summary>
+    /// <summary>The undecided operations whose verdicts depend on this pair.</summary>
     public List<SlotOperation> Askers { get; } = [];
 }

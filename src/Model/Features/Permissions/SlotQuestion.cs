@@ -1,30 +1,32 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Question whether somebody holds a capability at a version, while some of the grants and revokes have no verdict yet.</summary>
+/// <summary>An incremental query of whether an identity holds a capability at a version, while some grants and revokes are still undecided.</summary>
 /// <remarks>
-/// Verdicts are for good, so each time it goes on from where it stopped. Otherwise managers could write a few hundred operations that are decided one
-/// by one, each of which has hundreds of others look at hundreds again.
+/// Verdicts never change, so each evaluation resumes where the previous one stopped. Otherwise managers could write a few hundred operations
+/// that are decided one by one, where each verdict makes hundreds of operations scan hundreds of others again.
 /// </remarks>
-/// <param name="scope">The capability object.</param>
-/// <param name="pair">Who, and which capability.</param>
+/// <param name="scope">The scope of the capability object.</param>
+/// <param name="pair">The identity and the capability.</param>
 /// <param name="at">The version.</param>
-/// <param name="judged">The operation that the answer decides about: it does not count for itself. Null for none.</param>
+/// <param name="judged">The operation whose verdict depends on the answer, or null. The query ignores that operation.</param>
 internal sealed class SlotQuestion(ObjectScope scope, SlotPair pair, DagVersion at, SlotOperation? judged)
 {
     private readonly DagLog _log = scope.Log;
     private bool? _answer, _isGranted;
-    private int _live, _beside;          // revokes up to there are not concurrent with the version, or void
-    private int _granted, _possible;     // grants up to there are not below the version, or void
-    private int _joined, _covered;       // grants up to there are in the clock, revokes up to there below one of these, or void
-    private HistoryClock _under = HistoryClock.Empty;   // live grants below the version, and all below them
+    // Cursors into the live revokes and all revokes. Earlier revokes are not concurrent with the version, or are already decided.
+    private int _live, _beside;
+    private int _granted, _possible;     // Cursors into the live grants and all grants. Earlier grants are outside the version, or void.
+    // Cursors: earlier live grants are merged into the clock, and earlier revokes precede such a grant, are void, or are outside the version.
+    private int _joined, _covered;
+    private HistoryClock _under = HistoryClock.Empty;   // The live grants in the version that are merged so far, with their histories.
     private (int VoidGrants, int LiveRevokes) _checked = (-1, -1);
 
     public SlotPair Pair { get; } = pair;
 
-    /// <summary>Yes or no, if that is so whatever comes of the operations without a verdict; else null.</summary>
+    /// <summary>Returns the answer if no undecided operation can change it, and null otherwise.</summary>
     public bool? Answer() => _answer ??= Find();
 
-    /// <summary>The operations without a verdict that keep the answer open.</summary>
+    /// <summary>Returns the undecided operations that the answer still depends on.</summary>
     public IEnumerable<SlotOperation> RestsOn()
     {
         if (Answer() is not null) yield break;
@@ -33,7 +35,7 @@ internal sealed class SlotQuestion(ObjectScope scope, SlotPair pair, DagVersion 
             if (IsOpenBeside(Pair.Revokes[i])) yield return Pair.Revokes[i];
         }
         if (IsGranted() is not null) yield break;
-        // What is below a live one says nothing.
+        // An operation in the history of a live operation is superseded, so it does not matter.
         var hidden = HistoryClock.Empty;
         foreach (var live in Pair.LiveGrants.Concat(Pair.LiveRevokes).Where(IsBelow)) hidden = _log.Joined(hidden, live.Entry);
         foreach (var open in Pair.Grants.Concat(Pair.Revokes))
@@ -61,7 +63,7 @@ internal sealed class SlotQuestion(ObjectScope scope, SlotPair pair, DagVersion 
         return _beside < Pair.Revokes.Count ? null : false;
     }
 
-    // There is a grant, and each revoke has a grant above it.
+    // Returns true if there is a live grant and a live grant follows each revoke. Returns null while that is undecided.
     private bool? IsGranted()
     {
         if (_isGranted is not null) return _isGranted;
@@ -74,7 +76,7 @@ internal sealed class SlotQuestion(ObjectScope scope, SlotPair pair, DagVersion 
         return null;
     }
 
-    // Whether a live revoke has nothing above it that may be a live grant. That changes only with these numbers.
+    // Returns true if a live revoke has no later grant that may still be live. The answer changes only when one of the two counts below changes.
     private bool IsRevokedForGood()
     {
         if (_checked == (Pair.VoidGrants, Pair.LiveRevokes.Count)) return false;

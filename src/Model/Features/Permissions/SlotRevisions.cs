@@ -1,13 +1,15 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Revisions of old grants and revokes: those that count from one version and not from another.</summary>
+/// <summary>Finds the old grants and revokes that count when judged from one version, but not from another.</summary>
 /// <remarks>
-/// A revoke or a deletion that only one of the versions has can make operations void that it is concurrent with, also far below the fork, and with them
-/// whatever their authors wrote by right of them.
+/// A revoke or deletion that only one version has can void concurrent operations, even far below the point where the versions fork.
+/// That also voids the operations that depended on them.
 /// </remarks>
 internal static class SlotRevisions
 {
-    /// <summary>The pairs with operations that may be judged differently; it can be all that an author ever did.</summary>
+    /// <summary>
+    /// Returns the pairs whose operations may be judged differently from the two versions. These can be all pairs that an author ever changed.
+    /// </summary>
     public static IReadOnlyCollection<string> PairsBetween(ReplicatedCapabilities caps, DagVersion start, DagVersion end)
     {
         var log = caps.Scope.Log;
@@ -16,7 +18,7 @@ internal static class SlotRevisions
         var open = new Stack<string>();
         foreach (int entry in log.EntriesBetween(common, all, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Barrier, "t"))))
         {
-            // Most are written above all there was.
+            // Most revokes and deletions come after all common entries, so they cannot void any of them.
             if (log.Includes(log.VersionOf(entry), common)) continue;
             foreach (var tag in caps.Scope.TagsOf(entry, CapabilityTags.Grants)) Add(tag.Value);
             foreach (var tag in caps.Scope.TagsOf(entry, CapabilityTags.Caps))
@@ -26,7 +28,7 @@ internal static class SlotRevisions
         }
         while (open.TryPop(out string? pair))
         {
-            if (pair.Length <= ContentHash.TextLength) continue;   // who is no key id writes nothing
+            if (pair.Length <= ContentHash.TextLength) continue;   // A grantee that is not a key id cannot have written any entry.
             string author = pair[^ContentHash.TextLength..], held = pair[..^(ContentHash.TextLength + 1)];
             foreach (int entry in log.EntriesBetween(DagVersion.Empty, common, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Author, author))))
             {
@@ -44,7 +46,9 @@ internal static class SlotRevisions
         }
     }
 
-    /// <summary>A version at and below which both judge alike: below where they part, and below each operation that only one of them takes as live.</summary>
+    /// <summary>
+    /// Returns a version at and below which both evaluators agree. It is below the fork, and below each operation that only one of them considers live.
+    /// </summary>
     public static DagVersion BoundOf(ReplicatedCapabilities caps, SlotJudge start, SlotJudge end)
     {
         var log = caps.Scope.Log;

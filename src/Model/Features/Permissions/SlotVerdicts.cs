@@ -1,19 +1,19 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Verdicts on grants and revokes, as judged from one version: a live one counts, a void one is looked through.</summary>
+/// <summary>Decides which grants and revokes are live, as judged from one version. A live operation counts, and a void operation is skipped.</summary>
 /// <remarks>
-/// An operation is live if its author holds a managing capability where it was written, and other operations decide that. So this is a logic program
-/// with negation, and the verdicts are its well-founded model (Van Gelder, Ross and Schlipf, 1991). What speaks for an operation lies below it in
-/// the log, so nothing supports itself, and the least fixed point of the rules in Kleene's three-valued logic is the same model.
-///
-/// What stays open then contests itself, as two revokes of one another. Each strongly connected group that rests on no other is void, and may decide others.
-///
-/// Only what an asked operation depends on is looked at, and each verdict is found once.
-/// Only managers can make that slow, at worst by the square of their concurrent operations. Source: docs/protocol/capabilities.md#live-and-void.
+/// <para>An operation is live if its author holds a managing capability at the operation's version, which other operations decide.
+/// So the rules are a logic program with negation, and the verdicts are its well-founded model (Van Gelder, Ross and Schlipf, 1991).
+/// The grants that support an operation are in its history, so no operation supports itself. Therefore the least fixed point of the rules
+/// in Kleene's three-valued logic is the same model.</para>
+/// <para>Operations that remain undecided contest each other, as when two managers revoke each other.
+/// Each strongly connected group of them that depends on no other group is void, which may decide further operations.</para>
+/// <para>Only the dependencies of a queried operation are evaluated, and each verdict is computed once. Only managers can make that slow,
+/// at worst quadratic in the number of their concurrent operations. Source: docs/protocol/capabilities.md#live-and-void.</para>
 /// </remarks>
 /// <param name="caps">The capability object.</param>
-/// <param name="from">The version that is judged from.</param>
-/// <param name="exists">Whether a capability is there at a version.</param>
+/// <param name="from">The version from which operations are judged.</param>
+/// <param name="exists">Returns true if a capability exists at a version.</param>
 internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from, Func<string, DagVersion, bool> exists)
 {
     private readonly DagLog _log = caps.Scope.Log;
@@ -21,7 +21,7 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
     private readonly Queue<SlotOperation> _queue = [];
     private readonly Dictionary<int, bool> _known = [];
 
-    /// <summary>Whether a grant or revoke, by its entry, is live.</summary>
+    /// <summary>Returns true if the grant or revoke with the given entry number is live.</summary>
     public bool IsLive(int entry)
     {
         if (_known.TryGetValue(entry, out bool isLive)) return isLive;
@@ -29,11 +29,12 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
         var (_, author, cap, _) = caps.Index.OperationOf(entry);
         isLive = caps.Scope.IsLive?.Invoke(entry) != false
             && (caps.IsCreator(author) || AskedBy(author, cap, at).Any(pair => new SlotQuestion(caps.Scope, Decided(pair), at, null).Answer() == true));
-        // Where it depends on itself it has been decided with the others.
+        // If the operation is part of a dependency cycle, the call above has already stored its verdict.
         return _known.TryGetValue(entry, out bool known) ? known : _known[entry] = isLive;
     }
 
-    // The pairs of which one has to hold for an operation to be live. Who manages is read as it was known there; whether he holds that, as it is known now.
+    // Returns the pairs of which one must hold for an operation to be live.
+    // The managing capabilities are read as the operation's version knew them. Whether the author holds one is judged from the later version.
     private IEnumerable<string> AskedBy(string author, string cap, DagVersion at) => SlotJudge.RuleOf(caps, cap, at, at).Managers
         .Where(manager => manager != CapabilityType.CreatorManager && exists(manager, at)).Select(manager => ReplicatedCapabilities.PairOf(author, manager));
 
@@ -96,7 +97,7 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
             var parts = PartsOf(group);
             if (parts.Count > 1)
             {
-                // The first one rests on none other.
+                // Push in reverse order, so that the first component, which depends on no other, is handled first.
                 for (int i = parts.Count - 1; i >= 0; i--) groups.Push(parts[i]);
                 continue;
             }
@@ -105,7 +106,7 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
         }
     }
 
-    // The groups of operations that rest on one another, each after those that it rests on.
+    // Returns the groups of mutually dependent operations. Each group comes after the groups that it depends on.
     private static List<List<SlotOperation>> PartsOf(List<SlotOperation> group)
     {
         for (int i = 0; i < group.Count; i++) group[i].Place = i;

@@ -1,16 +1,18 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Strongly connected components of a graph, by Tarjan's algorithm, without recursion: a peer can make long chains.</summary>
+/// <summary>
+/// Finds the strongly connected components of a graph with Tarjan's algorithm. It uses no recursion, because a peer can create long chains.
+/// </summary>
 internal static class StrongComponents
 {
-    /// <summary>The components, each after those that it links to.</summary>
-    /// <param name="count">How many nodes there are; they are numbered from 0.</param>
-    /// <param name="links">Where a node links to; negative numbers are left out.</param>
+    /// <summary>Returns the components. Each component comes after the components that it has edges to.</summary>
+    /// <param name="count">The number of nodes, which are numbered from 0.</param>
+    /// <param name="links">Returns the targets of a node's edges. Negative numbers are ignored.</param>
     public static List<List<int>> Of(int count, Func<int, IEnumerable<int>> links)
     {
         var components = new List<List<int>>();
-        int[] visited = new int[count], lowest = new int[count];   // in which order, from 1
-        bool[] isOpen = new bool[count];                           // whether its component is not complete
+        int[] visited = new int[count], lowest = new int[count];   // Both arrays hold visit numbers, which start at 1.
+        bool[] isOpen = new bool[count];                           // True while the node's component is incomplete.
         var path = new Stack<(int Node, IEnumerator<int> Links)>();
         var open = new Stack<int>();
         int visits = 0;

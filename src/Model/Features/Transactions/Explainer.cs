@@ -2,8 +2,10 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Explanations why entries are not live: who won, and what they had counted on.</summary>
-/// <remarks><see cref="Explanation.Winners"/> and <see cref="Explanation.Lost"/> say which entries are named. No verdict depends on them.</remarks>
+/// <summary>Explains why an entry of a space is not live: which entries won against it, and which rolled-back entries it relied on.</summary>
+/// <remarks>
+/// <see cref="Explanation.Winners"/> and <see cref="Explanation.Lost"/> define which entries are listed. No verdict depends on these lists.
+/// </remarks>
 internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, SpaceEntryReader reader, SpaceAuthority? authority)
 {
     private readonly DagLog _log = space.Scope.Log;
@@ -42,7 +44,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         return explanation with { Winners = InOrder(winners.Concat(barriers)), Lost = InOrder(Lost(node, Touching(members))) };
     }
 
-    // Concurrent with it, or seen by it and not live there.
+    // Returns the entries on the members that are concurrent with the given entry, or that are in its history but were not live there.
     private IEnumerable<int> Rivals(Settled<SpaceState> node, MemberDefinition[] members)
     {
         var own = _log.VersionOf(node.Entry);

@@ -4,36 +4,40 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Explanation of an entry's fate in a space. Data: how it is told is up to whoever shows it.</summary>
-/// <param name="Entry">The entry.</param>
-/// <param name="Action">What it is: create, member, op, transact, resolve or seal.</param>
-/// <param name="Author">Key id of who wrote it; empty for the create entry.</param>
-/// <param name="Verdict">What became of it, and the reason if it is not live.</param>
-/// <param name="IsFinal">Whether that stays so.</param>
+/// <summary>Explains why an entry of a space was applied or rolled back. It holds only data, so the caller chooses the wording.</summary>
+/// <param name="Entry">The entry's hash.</param>
+/// <param name="Action">The kind of entry: create, member, op, transact, resolve or seal.</param>
+/// <param name="Author">The key id of the author. Empty for the create entry.</param>
+/// <param name="Verdict">The entry's outcome, with the reason if it is not live.</param>
+/// <param name="IsFinal">True if the verdict can no longer change.</param>
 public sealed record Explanation(ContentHash Entry, string Action, string Author, SettledVerdict Verdict, bool IsFinal)
 {
-    /// <summary>What it required, as it was written; of a resolve what its transaction required.</summary>
+    /// <summary>The entry's conditions, exactly as written. For a resolve, these are the conditions of its transaction.</summary>
     public IReadOnlyList<Literal> Require { get; init; } = [];
 
-    /// <summary>What it does, or would have done.</summary>
+    /// <summary>The operations that the entry applies, or would have applied.</summary>
     [JsonConverter(typeof(MemberOperationsConverter))]
     public IReadOnlyList<(MemberDefinition Member, Literal.Map Payload)> Operations { get; init; } = [];
 
-    /// <summary>The transaction that it resolves.</summary>
+    /// <summary>The transaction that the entry resolves, or null if the entry is not a resolve.</summary>
     public ContentHash? Transaction { get; init; }
 
-    /// <summary>Earlier live entries, concurrent or not live in its own history, that can falsify its condition; or concurrent losses of the right.</summary>
+    /// <summary>The entries that won against this entry.</summary>
+    /// <remarks>
+    /// These are earlier live entries that can falsify its condition, and that are concurrent with it or were not live in its own history.
+    /// Concurrent entries that take away a needed capability are listed too.
+    /// </remarks>
     public Named Winners { get; init; } = Named.None;
 
-    /// <summary>The entries in its history that are not live, and that create or operate on a member at which it failed.</summary>
+    /// <summary>The entries in this entry's history that are not live, and that create or change a member on which this entry failed.</summary>
     public Named Lost { get; init; } = Named.None;
 }
 
-/// <summary>Some entries by name, and how many there are.</summary>
-/// <param name="First">At most <see cref="Limits.WinnersMax"/> of them, in the settled order.</param>
-/// <param name="Count">How many there are.</param>
+/// <summary>A truncated list of entry hashes, with the total count.</summary>
+/// <param name="First">The first entries in the settled order, at most <see cref="Limits.WinnersMax"/>.</param>
+/// <param name="Count">The total number of entries.</param>
 public sealed record Named(IReadOnlyList<ContentHash> First, int Count)
 {
-    /// <summary>No entries.</summary>
+    /// <summary>The empty list.</summary>
     public static readonly Named None = new([], 0);
 }

@@ -4,8 +4,8 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>Operations on members of a space, each with the member's definition.</summary>
-/// <remarks>A member's type is written as its id; only types of this library are read.</remarks>
+/// <summary>The JSON converter for operations on the members of a space, each with its member's definition.</summary>
+/// <remarks>A member's type is written as its type id. Only built-in types can be read back.</remarks>
 [EditorBrowsable(Never)] public sealed class MemberOperationsConverter : TuplesConverter<(MemberDefinition Member, Literal.Map Payload)>
 {
     /// <inheritdoc/>
@@ -17,7 +17,7 @@ namespace Hhs.Model.Json.Converters;
         (MemberDefinitionConverter.Read(names.Get<Literal.Map>(map, "Member"), names), names.Get<Literal.Map>(map, "Payload"));
 }
 
-/// <summary>A member's definition, its type as the type's id.</summary>
+/// <summary>The JSON converter for a member's definition. The member's type is written as its type id.</summary>
 [EditorBrowsable(Never)] public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
 {
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Counter;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>One space: several objects in one log, changed together by transactions that are rolled back where they conflict.</summary>
+/// <summary>A space: several objects, called members, in one log. Transactions change them together, and are rolled back if they conflict.</summary>
 /// <remarks>Source: docs/protocol/spaces.md.</remarks>
 public sealed class ReplicatedSpace : ReplicatedObject
 {
@@ -29,13 +29,13 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// <inheritdoc/>
     public override string TypeId => SpaceType.Id;
 
-    /// <summary>What the create payload says.</summary>
+    /// <summary>The parsed create payload.</summary>
     public SpaceCreate Create { get; }
 
-    /// <summary>The capability object, read on the space's own log; null in a space without an authority.</summary>
+    /// <summary>The capability object, whose entries are in the space's own log. Null if the space has no permissions.</summary>
     public ReplicatedCapabilities? Capabilities => _authority?.Capabilities;
 
-    /// <summary>The space as a version of it comes to be settled.</summary>
+    /// <summary>Puts the entries of a version into their settled order, and returns their verdicts and the members' states.</summary>
     public Settlement Settle(DagVersion at)
     {
         _rules.CatchUp();
@@ -43,13 +43,13 @@ public sealed class ReplicatedSpace : ReplicatedObject
         return new(this, _reader, _authority, at, last, last is null ? SpaceState.Empty : _settler.StateOf(last));
     }
 
-    /// <summary>The latest seals where none of them knows of the others.</summary>
+    /// <summary>Returns the latest seals if they are concurrent with each other. A seal is an entry that makes its history final.</summary>
     /// <remarks>
-    /// The seal authority contradicts itself then, and what only they sealed is not final.
-    /// In ascending order, at most <see cref="Limits.WinnersMax"/>; none in the ordinary case, and none any more once a seal is on top of them all.
-    /// One key on one machine never does that, since it seals on top of all it has written.
-    /// So its identity is in use elsewhere, or its store lacks what it sealed.
-    /// Source: docs/protocol/spaces.md.
+    /// Concurrent seals mean that the seal authority contradicts itself, and entries that only they cover are not final.
+    /// The list is in ascending order, and has at most <see cref="Limits.WinnersMax"/> items.
+    /// It is normally empty, and becomes empty again once a seal follows them all.
+    /// One key on one machine never writes concurrent seals, because each seal is based on all its earlier entries.
+    /// So either the identity is also in use elsewhere, or its store has lost earlier seals. Source: docs/protocol/spaces.md.
     /// </remarks>
     public IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
     {
@@ -86,7 +86,9 @@ public sealed class ReplicatedSpace : ReplicatedObject
             : rights.Concat(MembersIn(payload).Distinct().SelectMany(member => Scope.Log.Cover(at, TagFilter.Of(new Tag(MemberKey, member)))));
     }
 
-    /// <summary>Makes the author known once more, or a transaction that adds 1 to a counter and takes it away.</summary>
+    /// <summary>
+    /// Builds an operation without effect: it enrolls a known identity again, or adds 1 to a counter and subtracts it. Returns null if neither is possible.
+    /// </summary>
     internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author)
     {
         if (Capabilities?.Before(payload, at, author) is { } known) return SpacePayloads.Op(SpacePayloads.Capabilities, known);
@@ -99,7 +101,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
         SpaceEntryReader.KeyOf(payload, out _) is { } key ? new(payload, key, new(Scope, TypeId, prevEntryHashes)) : null;
 
-    // Alone with its history it has to be live: then what it requires held where it was written.
+    // An entry must be live when judged with only its own history. That proves that its conditions held where it was written.
     private Reject? CheckPlace(SpaceEntry entry, DagVersion at)
     {
         if (entry is SpaceEntry.Seal && entry.Author != Create.SealAuthority) return Invalid("only the seal authority may seal");
@@ -123,9 +125,11 @@ public sealed class ReplicatedSpace : ReplicatedObject
         };
     }
 
-    /// <summary>Why an entry would not be live on top of a version; null if it would be, or is no entry that could be there.</summary>
-    /// <param name="payload">Its payload, signed.</param>
-    /// <param name="at">The version.</param>
+    /// <summary>
+    /// Returns the reason why a new entry would not be live on top of a version. Returns null if it would be live, or is not a valid entry there.
+    /// </summary>
+    /// <param name="payload">The entry's signed payload.</param>
+    /// <param name="at">The version that the entry would be based on.</param>
     public SettledReason? Foresee(Literal.Map payload, DagVersion at)
     {
         _rules.CatchUp();
@@ -160,7 +164,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
         return SpaceStateCollections.Of(this, settled, before => _reader.OperationsApart(_settler.At(before), settled.Last));
     }
 
-    /// <summary>The payload as it has to be to become an entry on top of a version: with a nonce, and signed.</summary>
+    /// <summary>Adds a nonce and a signature, and returns the payload to append on top of a version.</summary>
     public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) =>
         SpacePayloads.Sign(Scope.Once(payload), author, Scope, Scope.Log.PositionOf(at));
 
@@ -180,6 +184,6 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// <summary>Tag key of the members that an entry operates on.</summary>
     internal const string MemberKey = "on";
 
-    /// <summary>Tag key of the transaction that an entry gives up.</summary>
+    /// <summary>The key of the tag that names the transaction that an entry dismisses.</summary>
     internal const string DismissesKey = "dismisses";
 }

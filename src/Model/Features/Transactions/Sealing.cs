@@ -2,10 +2,10 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Finality of a settled order by its seals.</summary>
-/// <param name="FinalVersion">The histories of the seals that are concurrent with no other.</param>
-/// <param name="Equivocations">The first pairs of seals that are concurrent.</param>
-/// <param name="EquivocationCount">How many such pairs there are.</param>
+/// <summary>The final part of a settled order, as determined by its seals.</summary>
+/// <param name="FinalVersion">The combined history of the seals that are not concurrent with any other seal.</param>
+/// <param name="Equivocations">The first pairs of concurrent seals.</param>
+/// <param name="EquivocationCount">The total number of pairs of concurrent seals.</param>
 internal sealed record Sealing(DagVersion FinalVersion, IReadOnlyList<(ContentHash One, ContentHash Other)> Equivocations, int EquivocationCount)
 {
     public static Sealing Of(DagLog log, Settled<SpaceState>? last)
@@ -17,8 +17,9 @@ internal sealed record Sealing(DagVersion FinalVersion, IReadOnlyList<(ContentHa
         for (int i = 1; i < seals.Count && isChain; i++) isChain = log.Precedes(seals[i - 1], seals[i]);
         if (isChain) return new(seals.Count == 0 ? DagVersion.Empty : log.VersionOf(seals[^1]), [], 0);
 
-        // Few seals contradict another one, and many may come after them.
-        // A seal beside an earlier one is beside one of the highest of those, and likewise downwards.
+        // Find the contradicting seals first, because they are few and many seals may follow them.
+        // A seal that is concurrent with any earlier seal is concurrent with one of the latest earlier seals.
+        // The same holds in the reverse direction.
         int[] unsound = [.. BesideOthers(seals, log.Precedes).Union(BesideOthers(Enumerable.Reverse(seals), (one, other) => log.Precedes(other, one))).Order()];
         var first = new SortedSet<(ContentHash One, ContentHash Other)>();
         int count = 0;

@@ -3,8 +3,10 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>One version of a space, settled: its entries in their order, the verdict on each, and the members' states.</summary>
-/// <remarks>To be used by the one who runs the space; what it answers is immutable. Source: docs/protocol/spaces.md.</remarks>
+/// <summary>The result of settling one version of a space: the order of its entries, the verdict on each entry, and the members' states.</summary>
+/// <remarks>
+/// Not thread-safe: only the code that runs the space may use it. The values that it returns are immutable. Source: docs/protocol/spaces.md.
+/// </remarks>
 public sealed class Settlement
 {
     private readonly ReplicatedSpace _space;
@@ -29,45 +31,45 @@ public sealed class Settlement
         _explainer = new(space, this, reader, authority);
     }
 
-    /// <summary>The version.</summary>
+    /// <summary>The version that was settled.</summary>
     public DagVersion Version { get; }
 
-    /// <summary>The entries in their order.</summary>
+    /// <summary>The hashes of the entries, in the settled order.</summary>
     public IReadOnlyList<ContentHash> Order => [.. Nodes().Reverse().Select(node => _space.Scope.Log.HashOf(node.Entry))];
 
-    /// <summary>The members that are there, in the settled order.</summary>
+    /// <summary>The members that exist at this version, in the settled order.</summary>
     public IReadOnlyList<MemberDefinition> Members =>
         [.. _state.Places.OrderBy(member => member.Value).Select(member => ((SpaceEntry.Member)_reader.EntryAt(member.Key)).Definition)];
 
-    /// <summary>Pairs of seals that are concurrent, at most <see cref="Limits.WinnersMax"/> in ascending order.</summary>
-    /// <remarks>Each pair, both signed, proves that the seal authority contradicts itself.</remarks>
+    /// <summary>The pairs of concurrent seals in ascending order, at most <see cref="Limits.WinnersMax"/>.</summary>
+    /// <remarks>Both seals of a pair are signed, so the pair proves that the seal authority contradicts itself.</remarks>
     public IReadOnlyList<(ContentHash One, ContentHash Other)> Equivocations => _sealing.Value.Equivocations;
 
-    /// <summary>How many such pairs there are.</summary>
+    /// <summary>The total number of pairs of concurrent seals.</summary>
     public int EquivocationCount => _sealing.Value.EquivocationCount;
 
-    /// <summary>The verdict on an entry; null if it is not in the version.</summary>
+    /// <summary>Returns the verdict on an entry, or null if the entry is not in this version.</summary>
     public SettledVerdict? VerdictOf(ContentHash entry) => Find(entry)?.Verdict;
 
-    /// <summary>Whether an entry's verdict stays as it is, whatever arrives, as long as the seal authority does not contradict itself.</summary>
+    /// <summary>Returns true if no later entry can change the entry's verdict, provided that the seal authority does not contradict itself.</summary>
     public bool IsFinal(ContentHash entry) => _space.Scope.Log.TryIndex(entry, out int number) && IsFinal(number);
 
-    /// <summary>A member's state; null if there is none with the id.</summary>
+    /// <summary>Returns a member's state, or null if no member has the id.</summary>
     public MemberState? Member(ContentHash id) => _space.Scope.Log.TryIndex(id, out int number) ? _state.Members.GetValueOrDefault(number) : null;
 
-    /// <summary>What became of an entry, and why; null if it is not in the version.</summary>
+    /// <summary>Returns an entry's outcome and the reasons for it, or null if the entry is not in this version.</summary>
     public Explanation? Explain(ContentHash entry) => Find(entry) is { } node ? _explainer.Explain(node) : null;
 
-    /// <summary>How many transactions wait for an answer.</summary>
+    /// <summary>The number of transactions that are not live, and that nobody has retried or dismissed yet.</summary>
     public int OpenCount => _state.Open.Count;
 
-    /// <summary>The transactions that are not live and that nobody has answered, in the settled order.</summary>
-    /// <param name="skip">How many to leave out at the beginning.</param>
-    /// <param name="most">How many to list at most.</param>
+    /// <summary>Returns the transactions that are not live and that nobody has retried or dismissed, in the settled order.</summary>
+    /// <param name="skip">The number of transactions to skip at the start.</param>
+    /// <param name="most">The maximum number of transactions to return.</param>
     public IReadOnlyList<Explanation> Review(int skip = 0, int most = ReviewedMax) =>
         [.. _state.Open.OrderBy(open => open.Value).Skip(skip).Take(most).Select(open => _explainer.Explain(_byEntry.Value[open.Key]))];
 
-    /// <summary>What concurrent operations on the members disagree about.</summary>
+    /// <summary>Returns the conflicts between concurrent operations on the members.</summary>
     public IReadOnlyList<(MemberDefinition Member, Conflict Conflict)> Conflicts() =>
         [.. Members.SelectMany(member => _state.Members[member.Entry].Conflicts.Select(conflict => (member, conflict)))];
 
@@ -79,7 +81,7 @@ public sealed class Settlement
 
     internal Settled<SpaceState>? Find(int entry) => _byEntry.Value.GetValueOrDefault(entry);
 
-    // What is asked about is mostly among the last entries.
+    // Search the last entries before building the index, because most queries are about recent entries.
     private Settled<SpaceState>? Find(ContentHash entry)
     {
         if (!_space.Scope.Log.TryIndex(entry, out int number) || !_space.Scope.Log.Includes(Version, number)) return null;
@@ -96,7 +98,7 @@ public sealed class Settlement
         for (var node = _last; node is not null; node = node.Before) yield return node;
     }
 
-    /// <summary>How many transactions are listed for review if it is not said.</summary>
+    /// <summary>The default maximum number of transactions that <see cref="Review"/> returns.</summary>
     public const int ReviewedMax = 1000;
 
     private const int StepsMax = 256;

@@ -2,11 +2,11 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The capability object of a space, open on the space's own log: so a use of a right has its place among what is said about rights.</summary>
+/// <summary>The capability object of a space. It shares the space's log, so that each use of a right is ordered against grants and revokes.</summary>
 /// <remarks>
-/// Its operations are plain and never settled: who may do what never depends on the settled order.
-/// A log of the capability operations alone would not do: a use has no place there, so a revoke would seem to come after every use, and void none
-/// (decision 042).
+/// Its operations are never rolled back by the settled order, so permissions never depend on that order.
+/// A separate log of capability operations would not work.
+/// Uses would have no position in it, so a revoke would seem to follow every use, and would void none (decision 042).
 /// </remarks>
 internal sealed class SpaceAuthority : IPayloadSource
 {
@@ -27,7 +27,7 @@ internal sealed class SpaceAuthority : IPayloadSource
     public Literal.Map PayloadOf(ContentHash entry) =>
         _log.TryIndex(entry, out int number) && _reader.EntryAt(number) is SpaceEntry.Capability operation ? operation.Payload : _create;
 
-    /// <summary>Takes up an entry that was admitted. From its tags: whoever reopens a space reads no payload for it.</summary>
+    /// <summary>Indexes an admitted entry if it is a grant. Only its tags are used, so reopening a space reads no payload for this index.</summary>
     public void Append(int entry)
     {
         string? pair = null, capability = null;
@@ -45,7 +45,7 @@ internal sealed class SpaceAuthority : IPayloadSource
 
     public bool Has(string keyId, string capability, DagVersion at, DagVersion from) => Capabilities.View(at, from).HasCapability(keyId, capability);
 
-    /// <summary>The grants to somebody in a history, of capabilities held there.</summary>
+    /// <summary>Returns the grants to an identity in a version's history, for the capabilities that the identity holds at that version.</summary>
     public IEnumerable<int> GrantsHeld(string keyId, DagVersion at)
     {
         foreach (var (entry, capability) in _grants.GetValueOrDefault(keyId) ?? [])
@@ -54,7 +54,7 @@ internal sealed class SpaceAuthority : IPayloadSource
         }
     }
 
-    /// <summary>The entries that take a capability away from somebody, as far as a version knows.</summary>
+    /// <summary>Returns the entries in a version that revoke the capability from the identity, or that delete the capability.</summary>
     public IEnumerable<int> BarriersAgainst(string keyId, string capability, DagVersion from) =>
         _log.EntriesBetween(DagVersion.Empty, from, Barrier).Where(entry =>
         {

@@ -6,26 +6,26 @@ namespace Hhs.Model.Types.Space;
 /// <remarks>Source: docs/protocol/types.md#conditions.</remarks>
 internal abstract class SpaceCondition
 {
-    /// <summary>Whether it holds, and what was seen.</summary>
-    /// <param name="state">The state that it is asked of.</param>
-    /// <param name="hasCapability">Whether an identity has a capability, for the entry that has the condition.</param>
+    /// <summary>Evaluates the condition, and returns whether it holds and the observed value.</summary>
+    /// <param name="state">The state of the space.</param>
+    /// <param name="hasCapability">Returns true if an identity has a capability, as judged for the entry that contains the condition.</param>
     public abstract (bool Holds, Literal Seen) Look(SpaceState state, Func<string, string, bool> hasCapability);
 
-    /// <summary>The members that it names.</summary>
+    /// <summary>The members that the condition refers to.</summary>
     public abstract IEnumerable<MemberDefinition> Members { get; }
 
-    /// <summary>The pairs of identity and capability that it asks for.</summary>
+    /// <summary>The pairs of identity and capability that the condition checks.</summary>
     public abstract IEnumerable<(string KeyId, string Capability)> Capabilities { get; }
 
-    /// <summary>Whether an operation on a member could turn it from true to false.</summary>
+    /// <summary>Returns true if an operation on a member could turn the condition from true to false.</summary>
     public abstract bool CanFalsify(SpaceState state, MemberDefinition member, Literal.Map operation);
 
-    /// <summary>Whether each part on a member is a condition that the member has; null if so.</summary>
+    /// <summary>Returns a rejection if a member's type does not support its part of the condition, and null otherwise.</summary>
     public abstract Reject? Check(SpaceState state);
 
     public static SpaceCondition Compose(SpaceCondition[] parts, bool needsAll) => new Composed(parts, needsAll);
 
-    /// <summary>One kind of condition on one member.</summary>
+    /// <summary>A condition of one kind on one member.</summary>
     public sealed class OnMember(MemberDefinition member, string kind, Literal argument) : SpaceCondition
     {
         public override IEnumerable<MemberDefinition> Members => [member];
@@ -51,7 +51,7 @@ internal abstract class SpaceCondition
         }
     }
 
-    /// <summary>That somebody has a capability.</summary>
+    /// <summary>The condition that an identity has a capability.</summary>
     public sealed class Holding(string keyId, string capability) : SpaceCondition
     {
         public override IEnumerable<MemberDefinition> Members => [];

@@ -3,7 +3,7 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Create payload of a space.</summary>
+/// <summary>The parsed create payload of a space.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>
 public sealed class SpaceCreate
 {
@@ -29,28 +29,28 @@ public sealed class SpaceCreate
     /// <summary>Key ids of the creators, who may do everything.</summary>
     public IReadOnlyList<string> Creators { get; }
 
-    /// <summary>Key id of who may seal; null for nobody.</summary>
+    /// <summary>The key id that may write seals, which make entries final. Null if nobody may.</summary>
     public string? SealAuthority { get; }
 
-    /// <summary>The capability that an action takes: <c>member</c>, <c>op</c>, <c>transact</c> or <c>resolve</c>.</summary>
+    /// <summary>Maps an action (<c>member</c>, <c>op</c>, <c>transact</c> or <c>resolve</c>) to the capability that it requires.</summary>
     public IReadOnlyDictionary<string, string> Requires => _requires;
 
-    /// <summary>Most members.</summary>
+    /// <summary>The maximum number of members.</summary>
     public int MembersMax { get; }
 
-    /// <summary>Most conditions of a transaction.</summary>
+    /// <summary>The maximum number of conditions in a transaction.</summary>
     public int RequireMax { get; }
 
-    /// <summary>Most operations of a transaction.</summary>
+    /// <summary>The maximum number of operations in a transaction.</summary>
     public int OpsMax { get; }
 
-    /// <summary>The create payload of the capability object; null in a space without an authority.</summary>
+    /// <summary>The create payload of the capability object. Null if the space has no permissions.</summary>
     internal Literal.Map? Capabilities { get; }
 
-    /// <summary>Whether a key id is a creator's.</summary>
+    /// <summary>Returns true if the key id belongs to a creator.</summary>
     public bool IsCreator(string keyId) => _creators.Contains(keyId);
 
-    /// <summary>Reads a create payload; null and the reason when it is invalid.</summary>
+    /// <summary>Parses a create payload. Returns null and sets the reason if it is invalid.</summary>
     public static SpaceCreate? TryRead(Literal literal, out Reject why)
     {
         why = Check(literal) is { } detail ? new(RejectCode.InvalidOperation, detail) : default;
@@ -61,7 +61,7 @@ public sealed class SpaceCreate
     {
         if (!Format.Accepts(literal)) return Format.Refusal(literal, "the create payload of a space has a field missing, unknown or out of bounds");
         var map = (Literal.Map)literal;
-        // The rules for creators and keys are those of a capability object, also where there is none.
+        // Creators and their keys follow the rules of a capability object, even if the space has no permissions.
         if (CapabilityCreate.TryRead(CapabilitiesOf(map), CapabilityType.Ours, out var why) is null) return why.Detail;
         return map.Has("requires") && !map.Has("capabilities") ? "requires needs capabilities" : null;
     }
@@ -104,6 +104,6 @@ public sealed class SpaceCreate
         ("requires", false, RequiresFormat.Accepts),
         ("limits", false, LimitsFormat.Accepts));
 
-    /// <summary>What <c>sealAuthority</c> says where nothing is ever final.</summary>
+    /// <summary>The value of <c>sealAuthority</c> for a space in which nothing ever becomes final.</summary>
     public const string NoSealAuthority = "none";
 }

@@ -2,10 +2,12 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Difference of a space between two versions.</summary>
-/// <param name="Fates">The entries whose verdicts differ, in the settled order of the end, then those that the end lacks.</param>
-/// <param name="Members">Ids of the members whose states differ.</param>
-/// <param name="IsSealed">Whether the seals differ, and with them what is final.</param>
+/// <summary>The difference between two versions of a space.</summary>
+/// <param name="Fates">
+/// The entries whose verdicts differ, in the settled order of the end version, followed by the entries that the end version lacks.
+/// </param>
+/// <param name="Members">The ids of the members whose states differ.</param>
+/// <param name="IsSealed">True if the seals differ, which changes the set of final entries.</param>
 /// <param name="RevisionBound">A version below which nothing differs.</param>
 public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<ContentHash> Members, bool IsSealed, DagVersion RevisionBound)
     : ObjectDelta(RevisionBound)
@@ -13,10 +15,12 @@ public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<
     /// <inheritdoc/>
     public override bool IsEmpty => Fates.Count + Members.Count == 0 && !IsSealed;
 
-    /// <summary>Where the seals differ: those that contradict one another at the end, see <see cref="ReplicatedSpace.ContradictingSeals"/>.</summary>
+    /// <summary>
+    /// The contradicting seals of the end version, see <see cref="ReplicatedSpace.ContradictingSeals"/>. Empty if the two versions have the same seals.
+    /// </summary>
     public IReadOnlyList<ContentHash> ContradictingSeals { get; init; } = [];
 
-    // Two orders share all up to where they part.
+    // The two orders share their nodes up to the point where they diverge, so only the nodes after that point are compared.
     internal static SpaceDelta Between(Settlement start, Settlement end, ReplicatedSpace space, DagVersion bound)
     {
         var log = space.Scope.Log;
@@ -56,7 +60,7 @@ public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<
         };
     }
 
-    // One that contradicts the last seal can have its place before it.
+    // Compare all seals, because a new seal that contradicts the last seal can be ordered before it.
     private static bool DiffersInSeals(Settled<SpaceState>? one, Settled<SpaceState>? other)
     {
         for (; one != other; (one, other) = (one?.Before?.Seal, other?.Before?.Seal))
@@ -67,8 +71,8 @@ public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<
     }
 }
 
-/// <summary>An entry whose verdict differs.</summary>
-/// <param name="Entry">The entry.</param>
-/// <param name="Before">Its verdict at the start; null if it was not there.</param>
-/// <param name="After">Its verdict at the end; null if it is not there.</param>
+/// <summary>An entry whose verdict differs between two versions.</summary>
+/// <param name="Entry">The entry's hash.</param>
+/// <param name="Before">The verdict at the start version, or null if that version lacks the entry.</param>
+/// <param name="After">The verdict at the end version, or null if that version lacks the entry.</param>
 public sealed record ChangedFate(ContentHash Entry, SettledVerdict? Before, SettledVerdict? After);

@@ -4,8 +4,8 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>An entry of a space, read: well formed, and the members that it names are there.</summary>
-/// <param name="Author">Key id of who wrote it; empty for the create entry.</param>
+/// <summary>A parsed entry of a space. It is well-formed, and the members that it names are in its history.</summary>
+/// <param name="Author">The key id of the author. Empty for the create entry.</param>
 internal abstract record SpaceEntry(string Author)
 {
     public sealed record Create() : SpaceEntry("");
@@ -17,30 +17,32 @@ internal abstract record SpaceEntry(string Author)
     public sealed record Operation(string Author, MemberDefinition Target, Literal.Map Payload) : SpaceEntry(Author);
 
     /// <summary>An operation on the capability object.</summary>
-    /// <param name="Author">Key id of who wrote it.</param>
-    /// <param name="Payload">The operation as the capability object takes it: with author and signature.</param>
+    /// <param name="Author">The key id of the author.</param>
+    /// <param name="Payload">The operation with its author and signature, as the capability object expects it.</param>
     public sealed record Capability(string Author, Literal.Map Payload) : SpaceEntry(Author);
 
     public sealed record Transact(string Author, SpaceCondition[] Require, (MemberDefinition Target, Literal.Map Payload)[] Ops, bool IsReviewed)
         : SpaceEntry(Author)
     {
-        /// <summary>The members that its conditions and operations name, in that order.</summary>
+        /// <summary>The members that the transaction's conditions and operations name, in that order.</summary>
         public IEnumerable<MemberDefinition> Members => Require.SelectMany(condition => condition.Members).Concat(Ops.Select(op => op.Target)).Distinct();
     }
 
-    /// <summary>Does a transaction again, or gives it up.</summary>
+    /// <summary>Retries or dismisses a transaction that was rolled back.</summary>
     public sealed record Resolve(string Author, int Transaction, bool IsRetried) : SpaceEntry(Author);
 
     public sealed record Seal(string Author) : SpaceEntry(Author);
 }
 
-/// <summary>A member of a space, as it was added.</summary>
-/// <param name="Entry">Number of its <c>member</c> entry; the number that the next entry gets, for one that is only being judged.</param>
-/// <param name="Id">Its id: the hash of that entry.</param>
-/// <param name="Name">Its name for people.</param>
-/// <param name="Type">Its type.</param>
-/// <param name="Create">The create payload.</param>
-/// <param name="Requires">The capability that each action on it takes.</param>
+/// <summary>The definition of a member, which is an object inside a space.</summary>
+/// <param name="Entry">
+/// The number of the <c>member</c> entry that added it. While that entry is only being validated, this is the next free entry number.
+/// </param>
+/// <param name="Id">The member's id, which is the hash of that entry.</param>
+/// <param name="Name">The member's display name.</param>
+/// <param name="Type">The member's data type.</param>
+/// <param name="Create">The member's create payload.</param>
+/// <param name="Requires">Maps each action on the member to the capability that it requires.</param>
 [JsonConverter(typeof(MemberDefinitionConverter))]
 public sealed record MemberDefinition(
     int Entry,

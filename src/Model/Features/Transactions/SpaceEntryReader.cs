@@ -6,28 +6,30 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Parser of a space's payloads: from peers, and again those that were admitted.</summary>
+/// <summary>Parses the payloads of a space, both new payloads from peers and payloads that are already in the log.</summary>
 internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
 {
     private readonly Dictionary<int, SpaceEntry> _recent = [];
     private readonly Dictionary<int, MemberDefinition> _members = [];
 
-    /// <summary>An entry of the log.</summary>
+    /// <summary>Returns the parsed entry with the given number.</summary>
     public SpaceEntry EntryAt(int number)
     {
         if (_recent.TryGetValue(number, out var known)) return known;
         var payload = scope.PayloadOf(number);
         var entry = scope.Log.HashOf(number) == scope.Id ? new SpaceEntry.Create()
             : Read(payload, scope.Log.VersionOf(scope.Log.PrevOf(number)), number, out var why)
-            // An admitted one can be read: whether it can be is a matter of its own history.
+            // An admitted entry always parses, because parsing depends only on the entry's own history.
             ?? throw new System.Diagnostics.UnreachableException(why.ToString());
         if (_recent.Count >= RecentMax) _recent.Clear();
         _recent.Add(number, entry);
         return entry;
     }
 
-    /// <summary>The operations on members that two settled orders do not share, creations included, by the numbers of the members.</summary>
-    /// <remarks>Nothing else can make a member differ.</remarks>
+    /// <summary>
+    /// Returns the operations after the common prefix of two settled orders, including member creations, grouped by the member's entry number.
+    /// </summary>
+    /// <remarks>Only these operations can make a member's state differ between the two orders.</remarks>
     public ILookup<int, Literal.Map> OperationsApart(Settled<SpaceState>? one, Settled<SpaceState>? other)
     {
         var entries = new HashSet<int>();
@@ -49,10 +51,14 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         _ => [],
     };
 
-    /// <summary>An entry that is being judged; null and the reason if it is malformed, over a limit, or names what is not in its history.</summary>
+    /// <summary>
+    /// Parses a new entry. Returns null and sets the reason if it is malformed, exceeds a limit, or names a member or transaction outside its history.
+    /// </summary>
     public SpaceEntry? Read(Literal.Map payload, DagVersion at, out Reject why) => Read(payload, at, scope.Log.Count, out why);
 
-    /// <summary>The key of an entry's author; null and the reason if there is none that fits.</summary>
+    /// <summary>
+    /// Returns the author's public key from the payload. Returns null and sets the reason if the key is missing or does not match the author.
+    /// </summary>
     public static PublicKey? KeyOf(Literal.Map payload, out Reject why)
     {
         why = new(RejectCode.InvalidOperation, "the entry needs an author and that author's Ed25519 key");
@@ -138,7 +144,7 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         return new(author, conditions, targets, payload.Text("onConflict") == "review");
     }
 
-    // The operation itself; what tells it from an equal one is said by the entry that it is in.
+    // Returns the operation without its nonce. The enclosing entry already distinguishes it from equal operations.
     private static Literal.Map? Bare(Literal.Map operation, out Reject why)
     {
         why = default;

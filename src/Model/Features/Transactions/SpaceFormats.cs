@@ -3,7 +3,7 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The payload shapes of a space's entries.</summary>
+/// <summary>The payload formats of a space's entries.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>
 internal static class SpaceFormats
 {
@@ -33,7 +33,7 @@ internal static class SpaceFormats
 
     public static readonly PayloadFormat Seal = Of("seal");
 
-    /// <summary>The format of entries with an action; null where there are none.</summary>
+    /// <summary>Returns the format for an action, or null if the action is unknown.</summary>
     public static PayloadFormat? For(string? action) => action switch
     {
         "member" => Member,

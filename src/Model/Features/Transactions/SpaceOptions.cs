@@ -5,24 +5,24 @@ namespace Hhs.Model.Types.Space;
 /// <summary>Options of a new space.</summary>
 public sealed record SpaceOptions
 {
-    /// <summary>Any text of at most 1024 UTF-16 units.</summary>
+    /// <summary>A text of at most 1024 UTF-16 code units. It distinguishes spaces whose other options are equal.</summary>
     public required string Seed { get; init; }
 
-    /// <summary>Who may do everything, at least one.</summary>
+    /// <summary>The public keys of the creators, who may do everything. At least one is required.</summary>
     public required IReadOnlyList<PublicKey> Creators { get; init; }
 
-    /// <summary>Who may seal; null for the first creator.</summary>
+    /// <summary>The key id that may write seals, which make entries final. Null means the first creator.</summary>
     public KeyId? SealAuthority { get; init; }
 
-    /// <summary>Whether nobody may seal, so that nothing is ever final.</summary>
+    /// <summary>True if nobody may write seals, so that no entry ever becomes final.</summary>
     public bool HasNoSealAuthority { get; init; }
 
-    /// <summary>The capabilities that there are, and by which others each is managed; null for a space without an authority.</summary>
+    /// <summary>Maps each capability to the capabilities whose holders manage it. Null creates a space without permissions.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Capabilities { get; init; }
 
-    /// <summary>The capability whose holders enrol identities; null for <c>enroll</c>.</summary>
+    /// <summary>The capability whose holders may enroll identities. Null means <c>enroll</c>.</summary>
     public string? EnrollCapability { get; init; }
 
-    /// <summary>The capability that an action takes: <c>member</c>, <c>op</c>, <c>transact</c>, <c>resolve</c>.</summary>
+    /// <summary>Maps an action (<c>member</c>, <c>op</c>, <c>transact</c> or <c>resolve</c>) to the capability that it requires.</summary>
     public IReadOnlyDictionary<string, string> Requires { get; init; } = new Dictionary<string, string>();
 }

@@ -3,14 +3,14 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Payloads of a space, unsigned.</summary>
+/// <summary>Builds the unsigned payloads of a space.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>
 [EditorBrowsable(Never)] public static class SpacePayloads
 {
-    /// <summary>The word that names the capability object among the members.</summary>
+    /// <summary>The name that addresses the space's capability object in place of a member id.</summary>
     public const string Capabilities = "capabilities";
 
-    /// <summary>A new space.</summary>
+    /// <summary>Builds the create payload of a new space.</summary>
     public static Literal.Map Create(SpaceOptions options)
     {
         var create = NativeCreate.Of(SpaceType.Id, options.Seed)
@@ -25,41 +25,41 @@ namespace Hhs.Model.Types.Space;
                 .WithIf("enrollCapability", options.EnrollCapability is { } enroll ? (Literal)enroll : null);
             create = create.With("capabilities", section);
         }
-        // Not "resolve": that capability lets its holders decide about the transactions of others.
+        // "all" does not include "resolve", because that capability lets its holders decide about other people's transactions.
         return options.Requires.Count == 0 ? create : create.With("requires", Map(AuthorityRules.SpelledOut(options.Requires, ["member", "op", "transact"])));
     }
 
-    /// <summary>Adds a member.</summary>
-    /// <param name="name">Its name for people.</param>
-    /// <param name="create">The create payload of its type.</param>
-    /// <param name="requires">The capability that each action on it takes; null for none.</param>
+    /// <summary>Builds the payload that adds a member.</summary>
+    /// <param name="name">The member's display name.</param>
+    /// <param name="create">The create payload of the member's type.</param>
+    /// <param name="requires">Maps each action on the member to the capability that it requires. Null means no requirements.</param>
     public static Literal.Map Member(string name, Literal.Map create, IReadOnlyDictionary<string, string>? requires = null) =>
         Literal.Map.Of(("action", "member"), ("name", name), ("create", create)).WithIf("requires", requires is null ? null : Map(requires));
 
-    /// <summary>A plain operation on a member.</summary>
+    /// <summary>Builds the payload of a single operation on a member, outside any transaction.</summary>
     public static Literal.Map Op(string member, Literal.Map payload) => Literal.Map.Of(("action", "op"), ("member", member), ("payload", payload));
 
-    /// <summary>A transaction.</summary>
-    /// <param name="require">What must hold.</param>
-    /// <param name="ops">What is done then, in order.</param>
-    /// <param name="isReviewed">Whether somebody is asked what to do when it cannot be done.</param>
+    /// <summary>Builds the payload of a transaction.</summary>
+    /// <param name="require">The conditions that must hold.</param>
+    /// <param name="ops">The operations to apply in order if the conditions hold.</param>
+    /// <param name="isReviewed">True if a transaction that cannot be applied becomes pending for review. False if it becomes void.</param>
     public static Literal.Map Transact(IEnumerable<Literal> require, IEnumerable<(string Member, Literal.Map Payload)> ops, bool isReviewed) => Literal.Map.Of(
         ("action", "transact"),
         ("require", new Literal.Array([.. require])),
         ("ops", new Literal.Array([.. ops.Select(op => (Literal)Literal.Map.Of(("member", op.Member), ("payload", op.Payload)))])),
         ("onConflict", isReviewed ? "review" : "void"));
 
-    /// <summary>A condition on a member.</summary>
+    /// <summary>Builds a condition on a member.</summary>
     public static Literal.Map Condition(string member, string kind, Literal argument) => Literal.Map.Of(("member", member), (kind, argument));
 
-    /// <summary>Does a transaction again that was void or pending, or gives it up.</summary>
+    /// <summary>Builds the payload that retries or dismisses a void or pending transaction.</summary>
     public static Literal.Map Resolve(ContentHash transaction, bool isRetried) =>
         Literal.Map.Of(("action", "resolve"), ("transaction", transaction.ToString()), ("how", isRetried ? "retry" : "dismiss"));
 
-    /// <summary>Makes all that is known final.</summary>
+    /// <summary>The payload of a seal, which makes all entries in its history final.</summary>
     public static readonly Literal.Map Seal = Literal.Map.Of(("action", "seal"));
 
-    /// <summary>A payload with its author's key, author and signature, for one space at one predecessor set.</summary>
+    /// <summary>Adds the author's public key, key id and signature to a payload. The signature is valid only for the given space and predecessors.</summary>
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope space, Dag.Position prevEntryHashes) =>
         BoundSignature.Sign(payload.With(PublicKeyField, author.PublicKey.ToBase64()), author, space, SpaceType.Id, prevEntryHashes);
 

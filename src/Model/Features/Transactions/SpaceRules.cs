@@ -5,15 +5,15 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Rules of a space for the settling engine: what its entries do, and when.</summary>
+/// <summary>The rules by which the settling engine ranks the entries of a space, decides their verdicts, and applies them.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#verdicts.</remarks>
 internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEntryReader reader, SpaceAuthority? authority) : ISettlingRules<SpaceState>
 {
     private readonly DagLog _log = scope.Log;
-    private readonly List<bool> _isSeal = [];   // by entry
+    private readonly List<bool> _isSeal = [];   // This list is indexed by entry number.
     private readonly List<Rank?> _ranks = [];
 
-    /// <summary>Takes up what was admitted since.</summary>
+    /// <summary>Indexes the entries that were admitted since the last call.</summary>
     public void CatchUp()
     {
         for (int number = _isSeal.Count; number < _log.Count; number++)
@@ -31,7 +31,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     public bool RestsOnAuthority(int entry) => reader.EntryAt(entry) switch
     {
         SpaceEntry.Create or SpaceEntry.Capability or SpaceEntry.Seal => false,
-        SpaceEntry.Transact => true,   // whoever wrote it may take it back
+        SpaceEntry.Transact => true,   // Even without permissions, the author may dismiss a transaction later.
         _ => authority is not null,
     };
 
@@ -50,7 +50,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     public (SettledVerdict Verdict, SpaceState After) Settle(int entry, int place, SpaceState? before, DagVersion from) =>
         Judge(reader.EntryAt(entry), new(entry, _log.HashOf(entry), place, _log.VersionOf(entry), from), before ?? SpaceState.Empty, isNew: false);
 
-    /// <summary>The verdict on an entry that stands last, on top of all it has seen; the state is not to be kept.</summary>
+    /// <summary>Returns the verdict on a new entry, as if it were ordered directly after its history. The resulting state is discarded.</summary>
     public SettledVerdict JudgeNew(SpaceEntry entry, DagVersion at, SpaceState before) =>
         Judge(entry, new(_log.Count, default, int.MaxValue, at, at), before, isNew: true).Verdict;
 
@@ -86,7 +86,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     private static (SettledVerdict, SpaceState) Others(SettledReason why, in SpacePlace at, SpaceState before) =>
         (new(Fate.Void, why), before with { Others = before.Others.Add(at.Number) });
 
-    // A retry is the transaction itself, by another author at another place.
+    // A retry runs the same transaction, with the author and position of the resolve entry.
     private SettledReason? Try(SpaceEntry.Transact transaction, string author, in SpacePlace at, SpaceState before, bool isNew, out SpaceState after)
     {
         after = before;
@@ -119,7 +119,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         resolve.Author == transaction.Author || create.IsCreator(resolve.Author)
         || (create.Requires.TryGetValue("resolve", out string? taken) && Has(resolve.Author, taken, at, from));
 
-    // Given up for good: whoever gives something up may do otherwise then, and it must not come back.
+    // A dismissal is permanent. The user may have done something else instead, so the transaction must not become live again.
     private SettledReason.Dismissed? Dismissed(SpaceEntry.Transact transaction, in SpacePlace at)
     {
         if (at.Number >= _log.Count) return null;
@@ -163,7 +163,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         return null;
     }
 
-    /// <summary>The capabilities that an entry takes, of its author.</summary>
+    /// <summary>Returns the capabilities that an entry requires of its author.</summary>
     public IEnumerable<string> TakenBy(SpaceEntry entry) => entry switch
     {
         _ when authority is null => [],
@@ -173,9 +173,9 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         _ => [],
     };
 
-    /// <summary>The operation on a member that has the number given, in a transaction or the retry of one.</summary>
-    /// <param name="entry">The transaction's hash, or that of the resolve which does it again.</param>
-    /// <param name="index">The number, from 0.</param>
+    /// <summary>Returns the id of one operation in a transaction, or in the retry of a transaction.</summary>
+    /// <param name="entry">The hash of the transaction, or of the resolve entry that retries it.</param>
+    /// <param name="index">The zero-based index of the operation.</param>
     public static ContentHash OperationId(ContentHash entry, int index) => CanonicalJson.Hash(Literal.Map.Of(("entry", entry.ToString()), ("op", index)));
 
     private IEnumerable<string> Required(string action) => create.Requires.TryGetValue(action, out string? capability) ? [capability] : [];
@@ -200,10 +200,10 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     }
 }
 
-/// <summary>Place at which an entry is judged.</summary>
-/// <param name="Number">Its number in the log; the next one for an entry that is not in it yet.</param>
-/// <param name="Hash">Its hash.</param>
-/// <param name="Place">How many entries are before it in the order.</param>
-/// <param name="At">The version that its author's rights are judged at: the entry itself, with its history.</param>
-/// <param name="From">The version that they are judged from.</param>
+/// <summary>The position at which an entry of a space is judged.</summary>
+/// <param name="Number">The entry's number in the log, or the next free number if the entry is not in the log yet.</param>
+/// <param name="Hash">The entry's hash.</param>
+/// <param name="Place">The number of entries before it in the settled order.</param>
+/// <param name="At">The version at which the author's rights are judged: the entry with its history.</param>
+/// <param name="From">The version from which the author's rights are judged.</param>
 internal readonly record struct SpacePlace(int Number, ContentHash Hash, int Place, DagVersion At, DagVersion From);

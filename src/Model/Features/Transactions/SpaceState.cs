@@ -3,10 +3,10 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>State of a space after the entries of a settled order. Immutable, and shares what has not changed.</summary>
+/// <summary>The state of a space after a settled order of entries. It is immutable, and shares unchanged parts with earlier states.</summary>
 /// <param name="Members">The members' states, by the numbers of their <c>member</c> entries.</param>
-/// <param name="Places">The places of these in the order.</param>
-/// <param name="Open">The transactions that are not live and not resolved, by number, with their places in the order.</param>
+/// <param name="Places">The positions of those <c>member</c> entries in the order.</param>
+/// <param name="Open">The transactions that are neither live nor resolved, by entry number, with their positions in the order.</param>
 /// <param name="Closed">The transactions that are not live and have been resolved.</param>
 /// <param name="Others">The other entries that are not live.</param>
 internal sealed record SpaceState(

@@ -2,13 +2,13 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>State of a space: its own collections, its members' and those of its capability object.</summary>
+/// <summary>Builds the state collections of a space: its own, those of its members, and those of its capability object.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class SpaceStateCollections
 {
     /// <param name="space">The space.</param>
-    /// <param name="settled">The version.</param>
-    /// <param name="since">The operations by which it can differ from an earlier version, by the numbers of their members.</param>
+    /// <param name="settled">The settled version.</param>
+    /// <param name="since">Returns the operations by which that version can differ from an earlier version, grouped by the member's entry number.</param>
     public static IEnumerable<StateCollection> Of(ReplicatedSpace space, Settlement settled, Func<DagVersion, ILookup<int, Literal.Map>> since)
     {
         var state = settled.State;
@@ -30,14 +30,14 @@ internal static class SpaceStateCollections
                     TouchedSince = touched is null ? null : before => OperationsSince(before)[member].SelectMany(TouchedBy),
                 };
 
-                // A member that is new has what it began with, too.
+                // For a new member, every key counts as changed, because its initial items are new too.
                 IEnumerable<ReadOnlyMemory<byte>> TouchedBy(Literal.Map operation) =>
                     operation.Text("action") == "create" ? collection.Items().Select(item => item.Key) : touched!(operation);
             }
         }
         foreach (var collection in space.Capabilities?.StateAt(settled.Version) ?? []) yield return collection.Under(SpacePayloads.Capabilities);
 
-        // All members ask about the same version.
+        // Cache the last result, because all members ask about the same version.
         ILookup<int, Literal.Map> OperationsSince(DagVersion before)
         {
             if (known?.Before != before) known = (before, since(before));

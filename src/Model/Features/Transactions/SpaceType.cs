@@ -1,6 +1,8 @@
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The space, <c>hhs-actors/space_v1</c>: several objects in one log, changed together.</summary>
+/// <summary>
+/// The type of spaces, <c>hhs-actors/space_v1</c>. A space holds several objects in one log, so that transactions can change them together.
+/// </summary>
 /// <remarks>Source: docs/protocol/spaces.md.</remarks>
 [EditorBrowsable(Never)] public sealed class SpaceType : IReplicatedType
 {
@@ -10,7 +12,7 @@ namespace Hhs.Model.Types.Space;
     /// <inheritdoc/>
     public string TypeId => Id;
 
-    /// <summary>False: an order of a part of a log is none.</summary>
+    /// <summary>Always false, because the settled order is defined only for a whole log.</summary>
     public bool CanBeNested => false;
 
     /// <inheritdoc/>

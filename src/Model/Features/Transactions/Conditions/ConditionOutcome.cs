@@ -1,21 +1,22 @@
 namespace Hhs.Model.Types.Conditions;
 
-/// <summary>Outcome of a condition at a version.</summary>
+/// <summary>The result of evaluating a condition at a version.</summary>
 public abstract record ConditionOutcome
 {
-    private ConditionOutcome() { }   // closed: the three below are all there are
+    private ConditionOutcome() { }   // The constructor is private, so the three nested records are the only cases.
 
-    /// <summary>It holds.</summary>
+    /// <summary>The condition holds.</summary>
     /// <param name="Seen">
-    /// The value seen, at most <see cref="Limits.ConditionSeenBytesMax"/> bytes. A composition has an array, with the value of each part that was asked.
+    /// The observed value, at most <see cref="Limits.ConditionSeenBytesMax"/> bytes.
+    /// For <c>allOf</c> and <c>anyOf</c>, it is an array with the value of each evaluated part.
     /// </param>
     public sealed record Holds(Literal Seen) : ConditionOutcome;
 
-    /// <summary>It does not hold.</summary>
-    /// <param name="Seen">As in <see cref="Holds"/>; the last part of an <c>allOf</c> is the one that fails.</param>
+    /// <summary>The condition does not hold.</summary>
+    /// <param name="Seen">The observed value, as in <see cref="Holds"/>. For <c>allOf</c>, the last item belongs to the part that failed.</param>
     public sealed record Fails(Literal Seen) : ConditionOutcome;
 
-    /// <summary>It cannot be told before another object is here, or has grown.</summary>
+    /// <summary>The condition cannot be evaluated until another object, or more of its entries, has arrived.</summary>
     public sealed record Waiting(Dependency On) : ConditionOutcome;
 
     internal static ConditionOutcome Of(bool holds, Literal seen) => holds ? new Holds(seen) : new Fails(seen);

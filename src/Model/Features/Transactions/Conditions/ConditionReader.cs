@@ -2,12 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types.Conditions;
 
-/// <summary>Parser of conditions that a peer wrote: composition and limits, which everything that has conditions shares. Never throws.</summary>
+/// <summary>Parses conditions from peers. It handles the combinators and limits that all conditions share, and never throws.</summary>
 /// <remarks>
-/// Shape: <c>{"allOf": [condition, ...]}</c>, <c>{"anyOf": [condition, ...]}</c>, or a map that is read by whoever is asked: an object reads
-/// <c>{kind: argument}</c>, a space besides a member. Source: docs/protocol/types.md.
+/// A condition is <c>{"allOf": [condition, ...]}</c>, <c>{"anyOf": [condition, ...]}</c>, or a map that the caller parses.
+/// For an object that map is <c>{kind: argument}</c>. For a space it also names a member. Source: docs/protocol/types.md.
 /// </remarks>
-/// <typeparam name="TCondition">What is made of a condition.</typeparam>
+/// <typeparam name="TCondition">The type of a parsed condition.</typeparam>
 internal sealed class ConditionReader<TCondition> where TCondition : class
 {
     private readonly Func<Literal.Map, TCondition?> _readOne;
@@ -16,21 +16,24 @@ internal sealed class ConditionReader<TCondition> where TCondition : class
 
     private ConditionReader(Func<Literal.Map, TCondition?> readOne, Func<TCondition[], bool, TCondition> compose) => (_readOne, _compose) = (readOne, compose);
 
-    /// <summary>Why the text of a condition, or of several that are written together, is too long; null if it is not. Ask before reading them.</summary>
+    /// <summary>
+    /// Returns a rejection if a condition, or a list of conditions, exceeds the size limit. Returns null otherwise. Call this before parsing.
+    /// </summary>
     public static Reject? WhyTooLong(Literal conditions) =>
         CanonicalJson.Write(conditions).Length > Limits.ConditionBytesMax
             ? new(RejectCode.OverLimit, $"conditions have at most {Limits.ConditionBytesMax} bytes")
             : null;
 
-    /// <summary>Reads a condition; null and the reason if it is malformed or over another limit.</summary>
+    /// <summary>Parses a condition. Returns null if it is malformed, or has too many parts or levels.</summary>
     /// <remarks>
-    /// Errors: <see cref="RejectCode.Malformed"/> (no map, or a composition of nothing), <see cref="RejectCode.OverLimit"/>,
-    /// <see cref="RejectCode.InvalidOperation"/> (there is no such condition here).
+    /// The error is <see cref="RejectCode.Malformed"/> for a value that is not a map or for an empty combinator,
+    /// <see cref="RejectCode.OverLimit"/> for a limit,
+    /// and <see cref="RejectCode.InvalidOperation"/> for an unknown condition.
     /// </remarks>
     /// <param name="literal">The condition.</param>
-    /// <param name="readOne">Reads what is no composition; null if it is none of its conditions.</param>
-    /// <param name="compose">Makes one of several: true for all of them, false for one of them at least.</param>
-    /// <param name="why">The reason.</param>
+    /// <param name="readOne">Parses a single condition that is not a combinator, or returns null if it is unknown.</param>
+    /// <param name="compose">Combines several conditions. Its flag is true if all must hold, and false if one is enough.</param>
+    /// <param name="why">The reason, if the result is null.</param>
     public static TCondition? Read(Literal literal, Func<Literal.Map, TCondition?> readOne, Func<TCondition[], bool, TCondition> compose, out Reject why) =>
         new ConditionReader<TCondition>(readOne, compose).Read(literal, 0, out why);
 

@@ -1,10 +1,10 @@
 namespace Hhs.Model.Types.Conditions;
 
-/// <summary>Values as explanations show them: bounded, whatever the object holds.</summary>
-/// <remarks>A candidate's value over 256 bytes, and anything seen over 4,096, becomes <c>{"hash": h, "bytes": n}</c>.</remarks>
+/// <summary>Limits the size of the observed values that explanations show, however large the object's values are.</summary>
+/// <remarks>A candidate's value over 256 bytes, or any observed value over 4,096 bytes, is replaced by <c>{"hash": h, "bytes": n}</c>.</remarks>
 internal static class SeenValue
 {
-    /// <summary>A value, or where its canonical text is too long, its hash and length.</summary>
+    /// <summary>Returns the value itself, or its hash and length if its canonical text is too long.</summary>
     public static Literal Short(Literal value, int bytesMax = ValueBytesMax)
     {
         if (value is Literal.Boolean or Literal.Number) return value;

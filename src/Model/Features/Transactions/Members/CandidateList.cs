@@ -3,7 +3,7 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>The writes to one place that no other supersedes, in ascending order of their ids. Immutable.</summary>
+/// <summary>The immutable list of writes to one field or register that no other write supersedes, in ascending order of their ids.</summary>
 internal sealed class CandidateList
 {
     private readonly ImmutableArray<(int Entry, ConflictCandidate Candidate)> _items;
@@ -12,16 +12,16 @@ internal sealed class CandidateList
 
     public static readonly CandidateList Empty = new([]);
 
-    /// <summary>What a member begins with.</summary>
+    /// <summary>Creates the list for an initial value of a new member.</summary>
     public static CandidateList Initial(int entry, ContentHash id, Literal value) => new([(entry, new(id, null, value))]);
 
-    /// <summary>The same writes, all of them somebody's.</summary>
+    /// <summary>Returns the same writes, each with the given author.</summary>
     public CandidateList MadeBy(string author) => new([.. _items.Select(item => (item.Entry, item.Candidate with { Author = author }))]);
 
-    /// <summary>The candidates as views list them.</summary>
+    /// <summary>The candidates, in the form in which views list them.</summary>
     public IReadOnlyList<ConflictCandidate> Candidates => field ??= [.. _items.Select(item => item.Candidate)];
 
-    /// <summary>The list after a write, or where there is no value a removal.</summary>
+    /// <summary>Returns the list after a write. A null value means a removal.</summary>
     public CandidateList With(in MemberOperation by, Literal? value)
     {
         var items = ImmutableArray.CreateBuilder<(int Entry, ConflictCandidate Candidate)>(1);
@@ -36,9 +36,10 @@ internal sealed class CandidateList
         return new(items.ToImmutable());
     }
 
-    /// <summary>The first candidates of a register or a field as explanations show them, in order; a number at the end says how many more there are.</summary>
+    /// <summary>Returns the first candidates of a register or field for an explanation. A number at the end counts the omitted candidates.</summary>
     /// <remarks>
-    /// A value is <c>{"value": v}</c>, a nested object <c>{"object": id}</c>, a removal <c>{}</c>. At most eight are shown, ascending by hash.
+    /// A value is shown as <c>{"value": v}</c>, a nested object as <c>{"object": id}</c>, and a removal as <c>{}</c>.
+    /// At most eight are shown, in ascending hash order.
     /// </remarks>
     public static Literal Seen(IReadOnlyList<ConflictCandidate> candidates)
     {

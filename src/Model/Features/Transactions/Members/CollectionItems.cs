@@ -6,11 +6,11 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Items as they are in the collections of an object and in those of a member of a space, byte for byte.</summary>
+/// <summary>Encodes the items of state collections, so that a standalone object and a member of a space produce identical bytes.</summary>
 /// <remarks>Source: docs/protocol/states.md#collections.</remarks>
 internal static class CollectionItems
 {
-    /// <summary>A hash as a key.</summary>
+    /// <summary>Encodes a hash as an item key.</summary>
     public static byte[] KeyOf(ContentHash hash)
     {
         byte[] key = new byte[ContentHash.SizeBytes];
@@ -18,16 +18,18 @@ internal static class CollectionItems
         return key;
     }
 
-    /// <summary>A name as a key.</summary>
+    /// <summary>Encodes a name as an item key.</summary>
     public static byte[] KeyOf(string name) => Encoding.UTF8.GetBytes(name);
 
-    /// <summary>Whether a name can be a key. Two that are no well-formed text could have one key, so none of these is in a state.</summary>
+    /// <summary>
+    /// Returns true if a name can be an item key. Names with lone surrogates are left out of a state, because two of them could encode to the same key.
+    /// </summary>
     public static bool IsKey(string name) => Surrogates.FirstLone(name) < 0;
 
-    /// <summary>An element of a set.</summary>
+    /// <summary>Encodes an element of a set.</summary>
     public static StateItem Element(ContentHash hash, Literal element) => new(KeyOf(hash), CanonicalJson.Write(element));
 
-    /// <summary>The key of a record of a log: keys are in the order of the log.</summary>
+    /// <summary>Encodes the key of a record in a log object. The keys sort in the order of the records.</summary>
     public static byte[] KeyOf(long generation, ContentHash entry)
     {
         byte[] key = new byte[sizeof(long) + ContentHash.TextLength];
@@ -36,14 +38,16 @@ internal static class CollectionItems
         return key;
     }
 
-    /// <summary>A record of a log.</summary>
+    /// <summary>Encodes a record of a log object.</summary>
     public static StateItem Record(long generation, ContentHash entry, string? author, Literal value) =>
         new(KeyOf(generation, entry), CanonicalJson.Write(new Literal.Array(author ?? "", value)));
 
-    /// <summary>A sum of a counter.</summary>
+    /// <summary>Encodes a sum of a counter.</summary>
     public static StateItem Sum(ReadOnlyMemory<byte> key, BigInteger sum) => new(key, CanonicalJson.Write(sum.ToString(CultureInfo.InvariantCulture)));
 
-    /// <summary>The candidates of a field or register, in ascending order of their entries; null where all of them are removals.</summary>
+    /// <summary>
+    /// Encodes the candidates of a field or register, which are in ascending order of their entries. Returns null if there are none, or all are removals.
+    /// </summary>
     public static StateItem? Candidates(ReadOnlyMemory<byte> key, IReadOnlyList<ConflictCandidate> candidates)
     {
         if (candidates is [{ Value: { } only, Child: null } single]) return new(key, Single(single, only));
@@ -51,11 +55,11 @@ internal static class CollectionItems
         return new(key, CanonicalJson.Write(new Literal.Array([.. candidates.Select(Of)])));
     }
 
-    /// <summary>Whether there are candidates, and all of them are removals.</summary>
+    /// <summary>Returns true if there is at least one candidate, and all candidates are removals.</summary>
     public static bool AreRemovals(IReadOnlyList<ConflictCandidate> candidates) =>
         candidates.Count > 0 && candidates.All(candidate => candidate is { Value: null, Child: null });
 
-    // Nearly every field of a large record is so: written without the literals in between.
+    // Fast path that writes the JSON without intermediate literals, because nearly every field of a large record has a single candidate.
     private static byte[] Single(ConflictCandidate candidate, Literal value)
     {
         var to = _scratch ??= new();

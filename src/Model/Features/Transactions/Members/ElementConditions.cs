@@ -1,13 +1,17 @@
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Conditions on sets: <c>has</c> and <c>lacks</c>. Both see whether the element is in the set.</summary>
+/// <summary>The conditions <c>has</c> and <c>lacks</c> on sets. The observed value of both is whether the element is in the set.</summary>
 internal static class ElementConditions
 {
-    /// <summary>The condition of a kind on a set of literals, which is looked at by asking for the hash of an element; null if there is none.</summary>
-    /// <param name="kind">The kind.</param>
-    /// <param name="element">The element that it is about.</param>
-    /// <param name="canFalsify">Whether an operation could falsify that the element is in (true) or is not in (false).</param>
-    /// <param name="spelling">Spelling by which the set hashes elements.</param>
+    /// <summary>
+    /// Creates a condition on a set of literals, or returns null for an unknown kind. The condition's view tests membership by an element's hash.
+    /// </summary>
+    /// <param name="kind">The kind of condition: <c>has</c> or <c>lacks</c>.</param>
+    /// <param name="element">The element to test.</param>
+    /// <param name="canFalsify">
+    /// Returns true if an operation could falsify the condition. Its flag is true for <c>has</c>, and false for <c>lacks</c>.
+    /// </param>
+    /// <param name="spelling">The canonical encoding with which the set hashes its elements.</param>
     public static ConditionRule<Func<ContentHash, bool>>? Of(
         string kind, Literal element, Func<Literal.Map, Literal, bool, bool> canFalsify, Spelling spelling = Spelling.Ours)
     {

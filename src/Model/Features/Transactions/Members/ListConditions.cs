@@ -2,14 +2,16 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Conditions on lists: <c>length</c>, and the argument of <c>elementAt</c>.</summary>
+/// <summary>The condition <c>length</c> on lists, and helpers for the condition <c>elementAt</c>.</summary>
 internal static class ListConditions
 {
-    /// <summary><c>{"length": {"min": n, "max": m}}</c>, one of the two or both, which sees the length; null if the argument is something else.</summary>
-    /// <param name="argument">The argument.</param>
-    /// <param name="count">The length at a version, as judged from a later one.</param>
-    /// <param name="canShrink">Whether an operation could make the list shorter.</param>
-    /// <param name="canGrow">Whether an operation could make the list longer.</param>
+    /// <summary>
+    /// Creates the condition <c>{"length": {"min": n, "max": m}}</c>, whose observed value is the length. Returns null for an invalid argument.
+    /// </summary>
+    /// <param name="argument">A map with <c>min</c>, <c>max</c> or both.</param>
+    /// <param name="count">Returns the length at a version, as judged from a later version.</param>
+    /// <param name="canShrink">Returns true if an operation could make the list shorter.</param>
+    /// <param name="canGrow">Returns true if an operation could make the list longer.</param>
     public static Condition? Length(
         Literal argument, Func<DagVersion, DagVersion, int> count, Func<Literal.Map, bool> canShrink, Func<Literal.Map, bool> canGrow)
     {
@@ -37,7 +39,7 @@ internal static class ListConditions
         return PayloadValue.TryReadWhole(((Literal.Map)argument)["index"]!, 0, int.MaxValue - 1, out index);
     }
 
-    /// <summary>What <c>elementAt</c> has seen: the length, and the value if there is one.</summary>
+    /// <summary>Returns the observed value of <c>elementAt</c>: the list's length, and the element if there is one.</summary>
     public static Literal SeenElement(int length, Literal? value) =>
         Literal.Map.Of(("length", length)).WithIf("value", value is null ? null : SeenValue.Short(value));
 

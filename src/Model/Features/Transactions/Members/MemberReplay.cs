@@ -1,11 +1,11 @@
 namespace Hhs.Model.Types.Members;
 
-/// <summary>A log of one member's operations, and the object on it.</summary>
+/// <summary>A separate in-memory log of one member's operations, with an object of the member's type opened on that log.</summary>
 internal sealed class MemberReplay : IPayloadSource
 {
     private readonly DagLog _log = new();
     private readonly Dictionary<ContentHash, Literal.Map> _payloads = [];
-    private readonly List<int> _sources = [];   // by entry of the log: the entry of the space
+    private readonly List<int> _sources = [];   // Maps an entry number of this log to the entry number in the space, or to -1 for the create entry.
     private readonly List<string?> _authors = [];
 
     public MemberReplay(IReplicatedType type, Literal.Map create, ContentHash id, TypeRegistry types, string? author)
@@ -16,12 +16,12 @@ internal sealed class MemberReplay : IPayloadSource
 
     public ReplicatedObject Object { get; }
 
-    /// <summary>The state that the log was built for.</summary>
+    /// <summary>The state that the log currently represents.</summary>
     public ReplayedState? At { get; set; }
 
     public Literal.Map PayloadOf(ContentHash entry) => _payloads[entry];
 
-    /// <summary>The version that an operation stands on.</summary>
+    /// <summary>Returns the version of this log that an operation is based on.</summary>
     public DagVersion Below(in MemberOperation operation)
     {
         if (operation.IsBelow is not { } isBelow) return _log.FrontierVersion;
@@ -41,7 +41,7 @@ internal sealed class MemberReplay : IPayloadSource
         };
     }
 
-    // It would wait for its capability object, which is no part of the space.
+    // Returns true if the operation creates a nested object with permissions. Such an object would wait for a capability object outside the space.
     private static bool MakesGuarded(Literal.Map operation)
     {
         var inner = operation;

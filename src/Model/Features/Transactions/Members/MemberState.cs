@@ -2,31 +2,33 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>State of a space's member after its operations, in the order in which they are settled. Immutable.</summary>
+/// <summary>The immutable state of a space's member, after its operations were applied in the settled order.</summary>
 /// <remarks>
-/// A transaction's operations act as if their author had seen all that is settled before, which is what its conditions were asked of. By the type's own
-/// merge, a ticket that one transaction moves from A to B would stay in A, too, if a concurrent one had taken it out and put it back (decision 041).
-/// Source: docs/protocol/spaces.md#verdicts.
+/// A transaction's operations act as if their author had seen all earlier entries in that order, because its conditions were checked against that state.
+/// The type's own merge rule would not do. A ticket that one transaction moves from A to B would also stay in A,
+/// if a concurrent transaction had removed it from A and put it back (decision 041). Source: docs/protocol/spaces.md#verdicts.
 /// </remarks>
 public abstract class MemberState
 {
-    /// <summary>Whether an operation is valid for somebody who sees this state and writes on top of it: format and state. Null if it is.</summary>
+    /// <summary>Validates the format of a new operation, and checks it against this state. Returns the reason if it is invalid, and null otherwise.</summary>
     public abstract Reject? Check(Literal.Map operation);
 
-    /// <summary>The state after an operation; null and the reason if it refers to what is not there.</summary>
-    /// <remarks>The operation was valid where it was written, which may be elsewhere.</remarks>
+    /// <summary>Returns the state after an operation. Returns null and sets the reason if the operation refers to something that this state lacks.</summary>
+    /// <remarks>The operation was valid at the version where it was written, which may differ from this state.</remarks>
     public abstract MemberState? Apply(in MemberOperation operation, out Reject why);
 
-    /// <summary>The condition of a kind, to be asked of any state of this member; null if there is none, or the argument is not one for it.</summary>
+    /// <summary>
+    /// Creates a condition that can be evaluated on any state of this member. Returns null if the kind is unknown or the argument is invalid.
+    /// </summary>
     public abstract MemberCondition? ConditionOf(string kind, Literal argument);
 
-    /// <summary>What concurrent operations disagree about.</summary>
+    /// <summary>The conflicts between concurrent operations on the member.</summary>
     public virtual IReadOnlyList<Conflict> Conflicts => [];
 
-    /// <summary>The state of a new member, with who made it as the author of what it begins with.</summary>
+    /// <summary>Returns a new member's state with the given author recorded for its initial values.</summary>
     internal virtual MemberState MadeBy(string author) => this;
 
-    /// <summary>What the state of the space has of this one, with the very bytes that an object of the type has; none where nobody says.</summary>
+    /// <summary>The member's state collections, with the same bytes as for a standalone object of the type. By default the type exposes no state.</summary>
     /// <remarks>Source: docs/protocol/states.md.</remarks>
     internal virtual IEnumerable<StateCollection> Collections => [StateCollection.Untold];
 }

@@ -2,24 +2,24 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>State of a nested object, as a part of its container's.</summary>
+/// <summary>Builds the state collections of a nested object, as part of its container's state.</summary>
 internal static class NestedCollections
 {
-    /// <summary>Its collections.</summary>
+    /// <summary>Returns the nested object's collections at a version, each named under the object's id.</summary>
     public static IEnumerable<StateCollection> Of(ReplicatedObject nested, DagVersion at) =>
         nested.StateAt(at).Select(each => each.Under(nested.Id.ToString()));
 
-    /// <summary>Those that may differ from an earlier version's.</summary>
-    /// <param name="nested">The object.</param>
-    /// <param name="wasThere">Whether it was there at the earlier version.</param>
-    /// <param name="isThere">Whether it is there now.</param>
+    /// <summary>Returns the nested object's collections that may differ from those of an earlier version.</summary>
+    /// <param name="nested">The nested object.</param>
+    /// <param name="wasThere">True if the object existed at the earlier version.</param>
+    /// <param name="isThere">True if the object exists at the current version.</param>
     /// <param name="before">The earlier version.</param>
-    /// <param name="at">The version.</param>
+    /// <param name="at">The current version.</param>
     public static IEnumerable<StateCollection> Since(ReplicatedObject nested, bool wasThere, bool isThere, DagVersion before, DagVersion at)
     {
         if (!wasThere) return isThere ? Of(nested, at).Select(each => each.Anew) : [];
         if (!isThere) return Of(nested, before).Select(each => each.Emptied);
-        // A type that does not say has the same collections at every version.
+        // A type that returns null from StateSince has the same set of collections at every version.
         return (nested.StateSince(before, at) ?? nested.StateAt(at)).Select(each => each.Under(nested.Id.ToString()));
     }
 }

@@ -4,14 +4,14 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Collections of what a member's state keeps in a persistent map.</summary>
+/// <summary>Builds state collections from the immutable dictionaries in a member's state.</summary>
 internal static class PersistentCollection
 {
-    /// <summary>The collection of a map by names.</summary>
+    /// <summary>Creates the collection for a dictionary whose keys are names.</summary>
     /// <param name="name">The collection's name.</param>
-    /// <param name="map">The map.</param>
-    /// <param name="item">The item under a key; null for none.</param>
-    /// <param name="touched">What an operation bears on.</param>
+    /// <param name="map">The dictionary.</param>
+    /// <param name="item">Encodes the item for a key and value, or returns null to omit it.</param>
+    /// <param name="touched">Returns the keys that an operation can change.</param>
     public static StateCollection Of<TValue>(
         string name,
         ImmutableSortedDictionary<string, TValue> map,
@@ -19,11 +19,11 @@ internal static class PersistentCollection
         Func<Literal.Map, IEnumerable<string>> touched) =>
         Of(name, map, CollectionItems.IsKey, CollectionItems.KeyOf, key => Encoding.UTF8.GetString(key.Span), item, touched);
 
-    /// <summary>The collection of a map by hashes.</summary>
+    /// <summary>Creates the collection for a dictionary whose keys are hashes.</summary>
     /// <param name="name">The collection's name.</param>
-    /// <param name="map">The map.</param>
-    /// <param name="item">The item under a key; null for none.</param>
-    /// <param name="touched">What an operation bears on.</param>
+    /// <param name="map">The dictionary.</param>
+    /// <param name="item">Encodes the item for a key and value, or returns null to omit it.</param>
+    /// <param name="touched">Returns the keys that an operation can change.</param>
     public static StateCollection Of<TValue>(
         string name,
         ImmutableDictionary<ContentHash, TValue> map,

@@ -3,10 +3,10 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>A member of any type: its operations in their settled order, and an object of the type opened on a log of them when it is asked.</summary>
+/// <summary>The state of a member of any type. It holds the member's operations in the settled order, and replays them into an object on demand.</summary>
 /// <remarks>
-/// In that log an operation of a transaction stands on top of all before it, a plain one on what is in its history. A successor reuses the replayed log;
-/// a state on another branch replays from the start.
+/// In the replayed log, a transaction's operation is based on all earlier operations. Any other operation is based on the operations in its own history.
+/// A successor state reuses the replayed log, but a state on another branch replays from the start.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ReplayedState : MemberState
 {
@@ -20,16 +20,16 @@ namespace Hhs.Model.Types.Members;
     internal static ReplayedState Initial(IReplicatedType type, Literal.Map create, ContentHash id, TypeRegistry types, string? author = null) =>
         new(null, default, () => new MemberReplay(type, create, id, types, author));
 
-    /// <summary>The object as this state shows it, to be read at <see cref="Version"/>. Valid until another state of the member is asked.</summary>
+    /// <summary>The replayed object, which you read at <see cref="Version"/>. It is valid only until another state of the same member is read.</summary>
     public ReplicatedObject Object => Replay().Object;
 
-    /// <summary>The version of <see cref="Object"/> that this state is.</summary>
+    /// <summary>The version of <see cref="Object"/> that corresponds to this state.</summary>
     public DagVersion Version => Replay().Object.Scope.Log.FrontierVersion;
 
     /// <inheritdoc/>
     public override IReadOnlyList<Conflict> Conflicts => Object is IConflictView view ? view.Conflicts(Version, Version) : [];
 
-    // Versions of the log that is made for the member mean nothing to whoever has another state of it.
+    // Drop the change tracking, because versions of the replayed log have no meaning for other states of the member.
     internal override IEnumerable<StateCollection> Collections => Object.StateAt(Version).Select(each => each with { TouchedSince = null, TouchedBy = null });
 
     /// <inheritdoc/>
@@ -55,7 +55,7 @@ namespace Hhs.Model.Types.Members;
         {
             ConditionOutcome.Holds(var seen) => (true, seen),
             ConditionOutcome.Fails(var seen) => (false, seen),
-            // A member that waits for another object never gets it.
+            // A condition that waits for another object counts as false, because a member never receives other objects.
             _ => (false, false),
         };
 

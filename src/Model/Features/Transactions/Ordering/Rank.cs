@@ -2,20 +2,21 @@ using System.Buffers.Binary;
 
 namespace Hhs.Model.Settling;
 
-/// <summary>Rank of an entry among those that could be next in the settled order: the lowest goes first.</summary>
+/// <summary>The priority of an entry among the entries that could come next in the settled order. The lowest rank comes first.</summary>
 /// <remarks>
-/// A function of the entry's own history, so nothing that arrives later changes it: see docs/decisions.md.
-/// By the place of the author's grant in the settled order, a rank would depend on the order that it makes, and one late entry could turn any part of it
-/// round. If an entry pulled its history before it, each late merge would reorder what was shown (decision 040).
+/// A rank depends only on the entry's own history, so later entries never change it: see docs/decisions.md.
+/// If it depended on the position of the author's grant in the settled order, it would depend on the order that it defines, and one late
+/// entry could reverse any part of that order.
+/// If an entry pulled its history forward, each late merge would reorder entries that users have already seen (decision 040).
 /// </remarks>
-/// <param name="Seniority">How early the author got a say: 0 for creators, <see cref="NoSeniority"/> for who has none.</param>
-/// <param name="High">The first 16 bytes of the hash that decides between equals.</param>
-/// <param name="Low">The last 16 bytes.</param>
+/// <param name="Seniority">How early the author was granted a capability: 0 for creators, and <see cref="NoSeniority"/> for an author without one.</param>
+/// <param name="High">The first 16 bytes of the hash that breaks ties between equal seniorities.</param>
+/// <param name="Low">The last 16 bytes of that hash.</param>
 [EditorBrowsable(Never)] public readonly record struct Rank(long Seniority, UInt128 High, UInt128 Low) : IComparable<Rank>
 {
-    /// <summary>The rank of an entry.</summary>
-    /// <param name="seniority">The author's seniority there.</param>
-    /// <param name="space">Id of the object that the entry is in.</param>
+    /// <summary>Computes the rank of an entry.</summary>
+    /// <param name="seniority">The author's seniority in the entry's history.</param>
+    /// <param name="space">The id of the object that contains the entry.</param>
     /// <param name="entry">The entry's hash.</param>
     public static Rank Of(long seniority, ContentHash space, ContentHash entry)
     {
@@ -35,18 +36,18 @@ namespace Hhs.Model.Settling;
         return order == 0 ? Low.CompareTo(other.Low) : order;
     }
 
-    /// <summary>Order of ranks.</summary>
+    /// <summary>Returns true if the left rank comes before the right rank.</summary>
     public static bool operator <(Rank left, Rank right) => left.CompareTo(right) < 0;
 
-    /// <summary>Order of ranks.</summary>
+    /// <summary>Returns true if the left rank comes after the right rank.</summary>
     public static bool operator >(Rank left, Rank right) => left.CompareTo(right) > 0;
 
-    /// <summary>Order of ranks.</summary>
+    /// <summary>Returns true if the left rank comes before the right rank, or equals it.</summary>
     public static bool operator <=(Rank left, Rank right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Order of ranks.</summary>
+    /// <summary>Returns true if the left rank comes after the right rank, or equals it.</summary>
     public static bool operator >=(Rank left, Rank right) => left.CompareTo(right) >= 0;
 
-    /// <summary>The seniority of an author who was never given a say.</summary>
+    /// <summary>The seniority of an author who is not a creator and holds no capability. It ranks after every other seniority.</summary>
     public const long NoSeniority = 1L << 53;
 }

@@ -1,7 +1,9 @@
 namespace Hhs.Model.Settling;
 
-/// <summary>An entry at its place in a settled order, with all before it: so the last one stands for the whole order.</summary>
-/// <remarks>Immutable, and shared by all orders that begin alike.</remarks>
+/// <summary>
+/// A node of a settled order: one entry with its position and verdict. Each node links to the previous one, so the last node represents the whole order.
+/// </summary>
+/// <remarks>Nodes are immutable, and orders with a common prefix share them.</remarks>
 /// <typeparam name="TState">The state that entries are applied to.</typeparam>
 [EditorBrowsable(Never)] public sealed class Settled<TState> where TState : class
 {
@@ -13,28 +15,28 @@ namespace Hhs.Model.Settling;
         Mark = Place % MarkEvery == 0 ? this : before!.Mark;
     }
 
-    /// <summary>The entry before; null for the first.</summary>
+    /// <summary>The previous node, or null for the first entry.</summary>
     public Settled<TState>? Before { get; }
 
     /// <summary>The entry's number in the log.</summary>
     public int Entry { get; }
 
-    /// <summary>How many entries are before it.</summary>
+    /// <summary>The entry's zero-based position in the order.</summary>
     public int Place { get; }
 
-    /// <summary>What becomes of it in this order.</summary>
+    /// <summary>The verdict on the entry in this order.</summary>
     public SettledVerdict Verdict { get; }
 
-    /// <summary>The last seal up to here; null for none.</summary>
+    /// <summary>The last seal at or before this position, or null if there is none.</summary>
     public Settled<TState>? Seal { get; }
 
-    /// <summary>The version that rights were judged from.</summary>
+    /// <summary>The version from which rights were judged.</summary>
     internal DagVersion Authority { get; }
 
-    /// <summary>The state after it; none where it can be had again from one shortly before.</summary>
+    /// <summary>The cached state after this entry. Null if it was dropped, and must be recomputed from a nearby earlier node.</summary>
     internal TState? Kept { get; set; }
 
-    /// <summary>The last place up to here whose state is kept for good.</summary>
+    /// <summary>The last checkpoint at or before this position. A checkpoint's state is never dropped.</summary>
     internal Settled<TState> Mark { get; }
 
     internal const int MarkEvery = 64;

@@ -4,10 +4,10 @@ namespace Hhs.Model.Settling;
 /// <remarks>Source: docs/protocol/spaces.md#the-settled-order.</remarks>
 internal static class SettledOrder
 {
-    /// <summary>The entries, repeatedly taking of those whose predecessors among them are all taken the one of the lowest rank.</summary>
+    /// <summary>Sorts entries topologically. Each step takes the lowest-ranked entry whose predecessors are all taken.</summary>
     /// <param name="log">The log.</param>
-    /// <param name="entries">Distinct entries; predecessors that are not among them count as taken.</param>
-    /// <param name="rankOf">The rank of an entry.</param>
+    /// <param name="entries">The distinct entries to sort. Predecessors outside this list count as taken.</param>
+    /// <param name="rankOf">Returns the rank of an entry.</param>
     public static List<int> Sort(DagLog log, IReadOnlyList<int> entries, Func<int, Rank> rankOf)
     {
         if (entries.Count < 2) return [.. entries];
@@ -41,8 +41,10 @@ internal static class SettledOrder
         return order;
     }
 
-    /// <summary>Seals in the order in which their histories are taken: of those whose seals in the past are all taken, the lowest rank.</summary>
-    /// <remarks>Seals that are no chain cost the square of their number; only the seal authority can make such.</remarks>
+    /// <summary>
+    /// Sorts seals into the order in which their histories are settled. Each step takes the lowest-ranked seal whose earlier seals are all taken.
+    /// </summary>
+    /// <remarks>If the seals do not form a chain, the time is quadratic in their number. Only the seal authority can cause that.</remarks>
     public static List<int> SortSeals(DagLog log, IEnumerable<int> seals, Func<int, Rank> rankOf)
     {
         var left = seals.Order().ToList();

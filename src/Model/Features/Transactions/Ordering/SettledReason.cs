@@ -3,36 +3,36 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Settling;
 
-/// <summary>Reasons for which an entry is not live. Source: docs/protocol/spaces.md#verdicts.</summary>
+/// <summary>The reason why an entry of a space is not live. Source: docs/protocol/spaces.md#verdicts.</summary>
 [JsonConverter(typeof(SettledReasonConverter))]
 public abstract record SettledReason
 {
-    private SettledReason() { }   // closed: those below are all there are
+    private SettledReason() { }   // The constructor is private, so the nested records are the only cases.
 
-    /// <summary>The answer to a transaction that is live again.</summary>
+    /// <summary>The entry retries or dismisses a transaction that has become live again.</summary>
     public sealed record Revived : SettledReason;
 
-    /// <summary>A second answer to a transaction.</summary>
+    /// <summary>The entry retries or dismisses a transaction that an earlier entry has already resolved.</summary>
     public sealed record Resolved : SettledReason;
 
-    /// <summary>A capability that it takes is not held by its author.</summary>
-    /// <param name="Capability">The capability; empty where only certain people may.</param>
+    /// <summary>The author lacks a capability that the entry requires.</summary>
+    /// <param name="Capability">The capability's name. Empty if only the transaction's author and the creators may write the entry.</param>
     public sealed record NotAllowed(string Capability) : SettledReason;
 
-    /// <summary>The member itself is not there.</summary>
+    /// <summary>The entry names a member that does not exist, because the entry that added the member is void.</summary>
     public sealed record MemberVoid(ContentHash Member) : SettledReason;
 
-    /// <summary>A condition fails.</summary>
-    /// <param name="Index">Its number among the conditions, from 0.</param>
-    /// <param name="Seen">The value that the condition looked at: a total, a length, candidates, or whether an element is in a set.</param>
+    /// <summary>A condition of the transaction does not hold.</summary>
+    /// <param name="Index">The zero-based index of the condition.</param>
+    /// <param name="Seen">The value that the condition observed: a total, a length, candidates, or whether an element is in a set.</param>
     public sealed record ConditionFails(int Index, Literal Seen) : SettledReason;
 
-    /// <summary>It would be live, and was given up.</summary>
-    /// <param name="By">The answer that gave it up.</param>
+    /// <summary>The transaction would be live, but it was dismissed.</summary>
+    /// <param name="By">The resolve entry that dismissed the transaction.</param>
     public sealed record Dismissed(ContentHash By) : SettledReason;
 
-    /// <summary>A member does not take an operation: what it refers to is not there.</summary>
-    /// <param name="Index">Its number among the operations, from 0.</param>
-    /// <param name="Why">What the member's type says.</param>
+    /// <summary>A member cannot apply an operation, because the operation refers to something that does not exist.</summary>
+    /// <param name="Index">The zero-based index of the operation.</param>
+    /// <param name="Why">The rejection from the member's type.</param>
     public sealed record Inapplicable(int Index, Reject Why) : SettledReason;
 }

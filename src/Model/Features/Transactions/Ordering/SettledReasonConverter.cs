@@ -4,8 +4,10 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Json.Converters;
 
-/// <summary>A <see cref="SettledReason"/> as an object whose <c>kind</c> says which it is.</summary>
-/// <remarks>Written by hand: a source generator takes one type of a name, and the fates of transactions have one called Revived, too.</remarks>
+/// <summary>The JSON converter for a <see cref="SettledReason"/>. It writes an object whose <c>kind</c> field names the case.</summary>
+/// <remarks>
+/// The JSON source generator cannot be used, because it accepts only one type of each name, and the outcomes of transactions also have a type named Revived.
+/// </remarks>
 [EditorBrowsable(Never)] public sealed class SettledReasonConverter : FormConverter<SettledReason>
 {
     /// <inheritdoc/>

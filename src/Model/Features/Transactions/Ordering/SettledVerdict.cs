@@ -3,26 +3,26 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Settling;
 
-/// <summary>Fate of an entry in a version.</summary>
+/// <summary>The outcome of an entry in one version of a space.</summary>
 [JsonConverter(typeof(NamedEnumConverter<Fate>))]
 public enum Fate
 {
-    /// <summary>It is done.</summary>
+    /// <summary>The entry is applied.</summary>
     Live,
-    /// <summary>It is not done.</summary>
+    /// <summary>The entry is rolled back.</summary>
     Void,
-    /// <summary>It is not done, and somebody is asked what to do about it.</summary>
+    /// <summary>The entry is rolled back, and waits for a user to retry or dismiss it.</summary>
     Pending,
 }
 
-/// <summary>Fate of an entry in a version, with the reason.</summary>
-/// <param name="Fate">What becomes of it.</param>
-/// <param name="Reason">Why it is not live; null if it is.</param>
+/// <summary>The outcome of an entry in one version of a space, with the reason.</summary>
+/// <param name="Fate">The outcome.</param>
+/// <param name="Reason">The reason why the entry is not live, or null if it is live.</param>
 public sealed record SettledVerdict(Fate Fate, SettledReason? Reason)
 {
-    /// <summary>Done.</summary>
+    /// <summary>The verdict on an entry that is applied.</summary>
     public static readonly SettledVerdict Live = new(Fate.Live, null);
 
-    /// <summary>Whether it is done.</summary>
+    /// <summary>True if the entry is applied.</summary>
     public bool IsLive => Fate == Fate.Live;
 }

@@ -1,19 +1,19 @@
 namespace Hhs.Model.Settling;
 
-/// <summary>Settling engine of a log: gives each version an order, and each entry in it a verdict.</summary>
+/// <summary>The settling engine: puts the entries of any version of a log into one total order, and gives each entry a verdict.</summary>
 /// <remarks>
-/// What a version comes to is a function of its entries alone. It is computed from the settled version nearest to it: its order is kept up
-/// to where the entries that came since make a difference, and what comes after is settled anew. Those are entries concurrent
-/// with what came, and after the last seal. Not thread-safe. Source: docs/protocol/spaces.md.
+/// The result depends only on the version's entries. It is computed from the nearest version that is already settled.
+/// That version's order is reused up to the first position that the new entries affect, and the rest is settled again.
+/// The rest consists of entries after the last seal that are concurrent with the new entries. Not thread-safe. Source: docs/protocol/spaces.md.
 /// </remarks>
-/// <typeparam name="TState">The state that entries are applied to; immutable.</typeparam>
+/// <typeparam name="TState">The immutable state that entries are applied to.</typeparam>
 [EditorBrowsable(Never)] public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
 {
-    private readonly List<Settled<TState>?> _own = [];   // by entry: the version that is it and its history
+    private readonly List<Settled<TState>?> _own = [];   // Maps an entry number to the settled order of that entry and its history, if known.
     private readonly List<long> _historySizes = [];
     private readonly List<(DagVersion Version, Settled<TState> Last)> _recent = [];
 
-    /// <summary>The settled order of a version, as its last entry; null for the version before the first entry.</summary>
+    /// <summary>Returns the last node of a version's settled order, or null for the empty version.</summary>
     public Settled<TState>? At(DagVersion version)
     {
         CatchUp();
@@ -34,7 +34,10 @@ namespace Hhs.Model.Settling;
         return last;
     }
 
-    /// <summary>The state after an entry at its place: kept for the latest ones, and for every 64th, from which that of the others is made again.</summary>
+    /// <summary>
+    /// Returns the state after a node. States are cached for recent nodes and for every 64th node, and the others are recomputed from the
+    /// nearest cached state.
+    /// </summary>
     public TState StateOf(Settled<TState> settled)
     {
         if (settled.Kept is { } kept) return kept;
@@ -56,7 +59,7 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    // The settled version with the most entries, of those at hand that are a part of the version; none at first.
+    // Returns the largest cached settled version that the given version includes, or the empty version if there is none.
     private (DagVersion Version, Settled<TState>? Last) NearestBelow(DagVersion version)
     {
         (DagVersion Version, Settled<TState>? Last) best = (DagVersion.Empty, null);
@@ -68,7 +71,7 @@ namespace Hhs.Model.Settling;
         {
             if (_historySizes[tip] - 1 <= (best.Last?.Place ?? -1)) continue;
             int at = tip;
-            // What one's own history was settled as is at hand for most entries, and else for one not far below.
+            // Most entries have a cached order of their own history. Otherwise a nearby ancestor usually has one.
             for (int step = 0; step < StepsDownMax && _own[at] is null && log.PrevOf(at).Length > 0; step++) at = log.PrevOf(at)[0];
             if (_own[at] is { } own && own.Place > (best.Last?.Place ?? -1)) best = (log.VersionOf(at), own);
         }
@@ -103,14 +106,14 @@ namespace Hhs.Model.Settling;
         int place = before is null ? 0 : before.Place + 1;
         var (verdict, after) = rules.Settle(entry, place, before is null ? null : StateOf(before), authority);
         var settled = new Settled<TState>(before, entry, rules.IsSeal(entry), authority, verdict, after);
-        // All before it is its history, and nobody's rights are known to have gone since: so it is what it came to by itself.
+        // If exactly the entry's history precedes it and no right was taken since, this node is also the settled order of the entry's own version.
         if (_own[entry] is null && _historySizes[entry] == place + 1 && !rules.BarriersBetween(log.VersionOf(entry), authority).Any())
             _own[entry] = settled;
         if (settled.Mark == settled) Thin(settled);
         return settled;
     }
 
-    // States are large beside the rest, and those far back are hardly asked for.
+    // Drops old cached states between checkpoints, because states are large and old states are rarely needed.
     private static void Thin(Settled<TState> last)
     {
         var mark = last;
@@ -118,8 +121,9 @@ namespace Hhs.Model.Settling;
         for (var node = mark.Before; node is not null && node.Mark != node && node.Kept is not null; node = node.Before) node.Kept = null;
     }
 
-    // An entry without successors goes to the first place after its predecessors, and after all seals, where it has the lower rank:
-    // so nothing moves before the first place that has all predecessors of some entry of the added ones.
+    // Returns the last node that keeps its position.
+    // A new entry is ordered after its predecessors and after all seals, at the first position where it has the lower rank.
+    // So nothing moves before the first position at which some added entry has all its predecessors.
     private Settled<TState>? LastUnmoved(Settled<TState>? last, IReadOnlyList<int> added)
     {
         var addedSet = added.Count > 1 ? added.ToHashSet() : null;
@@ -148,7 +152,7 @@ namespace Hhs.Model.Settling;
         return node;
     }
 
-    // What is up to a seal below all new seals stays: none of them can be taken before it.
+    // The order up to a seal that precedes all new seals stays unchanged, because no new seal can be ordered before that seal.
     private Settled<TState>? LastSealBelow(Settled<TState>? last, List<int> newSeals)
     {
         var seal = last?.Seal;
@@ -186,8 +190,8 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    /// <summary>Whether two versions of authority can differ for entries of a version that is settled.</summary>
-    /// <remarks>A right that is taken away above all of them was there for all of them.</remarks>
+    /// <summary>Checks whether the rights judged from two versions can differ for the entries of a settled version.</summary>
+    /// <remarks>An entry that takes a right away after all those entries does not affect them.</remarks>
     private sealed class AuthorityDifference(DagLog log, ISettlingRules<TState> rules, DagVersion settled)
     {
         private (DagVersion One, DagVersion Other, bool Answer)? _last;
