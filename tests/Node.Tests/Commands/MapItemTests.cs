@@ -87,7 +87,7 @@ public sealed class MapItemTests
         await TypeCommandsTests.Do(data, "create", "record", "page", "--field", "title=string", "--field", "n=number", "--value", "title=7", "--value", "n=4");
         await TypeCommandsTests.Do(data, "set", "page", "n", "5");
         await TypeCommandsTests.Do(data, "set", "page", "title", "8");
-        await TypeCommandsTests.Fails(data, ExitCode.Refused, "the value is not what the schema says of field 'n'", "set", "page", "n", "five");
+        await TypeCommandsTests.Fails(data, ExitCode.Refused, "the value does not match the schema of field 'n'", "set", "page", "n", "five");
         await TypeCommandsTests.Fails(data, ExitCode.BadInput, "quote a value with spaces", "set", "page", "title", "my", "home");
         var fields = (await TypeCommandsTests.Show(data, "page")).GetProperty("fields").EnumerateArray();
         Assert.Equal(["5", "\"8\""], fields.Select(field => field.GetProperty("value").GetRawText()));

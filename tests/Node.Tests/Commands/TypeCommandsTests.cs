@@ -91,7 +91,7 @@ public sealed class TypeCommandsTests
         await Fails(data, ExitCode.BadInput, "no object of type 'caps' can be in a field; types are counter, growset", "add", "page", "team=caps");
         await Do(data, "create", "record", "strict", "--field", "visits=counter");
         await Do(data, "add", "strict", "visits=counter");
-        await Fails(data, ExitCode.Refused, "the schema has no such object in field 'visits'", "add", "strict", "visits=text");
+        await Fails(data, ExitCode.Refused, "the schema does not allow this object type in field 'visits'", "add", "strict", "visits=text");
 
         string Child(string name) => fields.Single(f => f.GetProperty("field").GetString() == name).GetProperty("child").GetString()!;
         static string Cell(string line) => line.IndexOf('(', StringComparison.Ordinal) is >= 0 and var from && line.IndexOf(')', from) is >= 0 and var to ? line[from..(to + 1)] : "";

@@ -72,7 +72,7 @@ internal static class BrokenRules
             draft.Break(record, RecordPayloads.Update(counter, CounterPayloads.Add(1)), at: before);
         }),
 
-        ("elements of this type are not moved", draft =>
+        ("this type does not support moving elements", draft =>
         {
             var (text, written) = Written(draft, TextPayloads.Create(""));
             draft.Break(text, SequencePayloads.Move(new ElementId(written, 1), Start));
@@ -92,12 +92,12 @@ internal static class BrokenRules
             var (text, written) = Written(draft, TextPayloads.Create(""));
             draft.Break(text, SequencePayloads.Delete([new(written, 2), new(written, 3)])[0]);
         }),
-        ("the delete takes one half of a character", draft =>
+        ("the delete would split a surrogate pair", draft =>
         {
             var text = draft.Make(TextPayloads.Create(""));
             draft.Break(text, SequencePayloads.Delete([new(draft.Write(text, SequencePayloads.Insert(Start, "text", "a😀")), 2)])[0]);
         }),
-        ("nothing goes between the halves of a character", draft =>
+        ("the insert would split a surrogate pair", draft =>
         {
             var text = draft.Make(TextPayloads.Create(""));
             draft.Break(text, SequencePayloads.Insert(new(new(draft.Write(text, SequencePayloads.Insert(Start, "text", "a😀")), 2), TreeSide.Left), "text", "x"));

@@ -175,5 +175,5 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
     // One operation adds at most a 64-bit amount. Real sums need few operations, but a malicious snapshot could demand enough to stall the reader.
     private const int SumOperationsMax = 65_536;
 
-    private static InvalidDataException Wrong() => new("the state has an item that is not as its type has it");
+    private static InvalidDataException Wrong() => new("the snapshot has an item that is invalid for its data type");
 }

@@ -45,29 +45,29 @@ internal sealed class HeldPart(IReadOnlyList<HeldRange> ranges, string descripti
     public Reject? WhyNotWritten(ReplicatedObject obj, Literal.Map operation)
     {
         if (FollowsClaimsOnly)
-            return new(RejectCode.Declined, "only the state of the object is here, and lists and texts are changed on top of their log: take the whole object");
+            return new(RejectCode.Declined, "a partial copy of a list or text is read-only, because edits need its history: fetch the whole object");
         if (!CanFollow(operation))
         {
             return new(
                 RejectCode.Declined,
-                "a part does not know what else would count under other capabilities: advance the reference where the whole object is");
+                "a partial copy cannot apply new permissions, because that needs the history: apply them on a device with the whole object");
         }
         if (obj.Describe(operation, default).All(Has)) return null;
         return new(
             RejectCode.Declined,
-            $"the operation is about what is not in the part of the object that is here ({description}): take a larger part, or the whole object");
+            $"the operation changes data that is not in the partial copy ({description}): fetch a larger part, or the whole object");
     }
 
     /// <summary>Throws if the partial copy does not cover the field or element that an index tag refers to.</summary>
     /// <exception cref="NotHeldException">The field or element is outside the partial copy.</exception>
     public void Require(Tag tag)
     {
-        if (!Has(tag)) throw Missing(tag.ValueAsHash is null ? $"'{Reject.Excerpt(tag.Value)}'" : "it");
+        if (!Has(tag)) throw Missing(tag.ValueAsHash is null ? $"'{Reject.Excerpt(tag.Value)}'" : "the element");
     }
 
     /// <summary>Creates the exception for data outside the partial copy. <paramref name="what"/> names the data in the message.</summary>
     public NotHeldException Missing(string what) =>
-        new($"{what} is not in the part of the object that is here ({description}): take a larger part, or the whole object");
+        new($"{what} is not in the partial copy ({description}): fetch a larger part, or the whole object");
 
     private bool Covers(string collection, ReadOnlyMemory<byte> key) => ranges.Any(range => range.Collection == collection && range.Covers(key));
 }

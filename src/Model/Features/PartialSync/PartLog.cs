@@ -89,6 +89,6 @@ internal static class PartLog
 
         static ContentHash EntryOf(Literal hash) => ContentHash.TryParse((hash as Literal.String)?.Value, out var entry)
             ? entry
-            : throw new InvalidDataException("the state has an authority that is none");
+            : throw new InvalidDataException("the snapshot names an invalid version of its permissions object");
     }
 }

@@ -14,7 +14,7 @@ public static class CounterPayloads
     /// <exception cref="ArgumentException">The amount is zero.</exception>
     public static Literal.Map Add(long amount)
     {
-        if (amount == 0) throw new ArgumentException("adding 0 says nothing", nameof(amount));
+        if (amount == 0) throw new ArgumentException("the amount to add must not be 0", nameof(amount));
         return Literal.Map.Of(("action", "add"), ("amount", Text(amount)));
     }
 

@@ -41,14 +41,14 @@ public sealed class RecordSchema
     internal string? CheckValue(string field, Literal value)
     {
         if (!_fields.TryGetValue(field, out var rule)) return IsOpen ? null : $"the schema has no field '{Reject.Excerpt(field)}'";
-        return rule.Accepts(value) ? null : $"the value is not what the schema says of field '{Reject.Excerpt(field)}'";
+        return rule.Accepts(value) ? null : $"the value does not match the schema of field '{Reject.Excerpt(field)}'";
     }
 
     /// <summary>Returns the reason why the field cannot hold a nested object of the given type, or null if it can.</summary>
     internal string? CheckObject(string field, string typeId)
     {
         if (!_fields.TryGetValue(field, out var rule)) return IsOpen ? null : $"the schema has no field '{Reject.Excerpt(field)}'";
-        return rule.Type == "object" && rule.ContentType == typeId ? null : $"the schema has no such object in field '{Reject.Excerpt(field)}'";
+        return rule.Type == "object" && rule.ContentType == typeId ? null : $"the schema does not allow this object type in field '{Reject.Excerpt(field)}'";
     }
 
     /// <summary>Returns the reason why the field cannot be removed, or null if it can.</summary>

@@ -173,16 +173,16 @@ public abstract class ReplicatedRuns : GuardedObject
     {
         foreach (var (entry, offset, count) in delete.Ranges)
         {
-            if (MadeBy(entry, at) is not { IsMove: false } insert) return Invalid($"entry {entry.Short} is no insert in the history of the delete");
+            if (MadeBy(entry, at) is not { IsMove: false } insert) return Invalid($"entry {entry.Short} is not an insert in the history of the delete");
             if (offset + count > insert.Length) return Invalid($"entry {entry.Short} has {insert.Length} elements");
-            if (!PartsAt(insert, offset) || !PartsAt(insert, offset + count)) return Invalid("the delete takes one half of a character");
+            if (!PartsAt(insert, offset) || !PartsAt(insert, offset + count)) return Invalid("the delete would split a surrogate pair");
         }
         return null;
     }
 
     private Verdict? CheckMove(RunOperation.Move move, DagVersion at)
     {
-        if (!Moves) return Invalid("elements of this type are not moved");
+        if (!Moves) return Invalid("this type does not support moving elements");
         if (MadeBy(move.Element.Entry, at) is not { IsMove: false } insert || move.Element.Offset >= insert.Length)
             return Invalid("the element to move is not in the history of the move");
         return CheckAnchor(move.Anchor, at);
@@ -193,7 +193,7 @@ public abstract class ReplicatedRuns : GuardedObject
         if (anchor.Parent is not { } parent) return null;
         if (MadeBy(parent.Entry, at) is not { } made || parent.Offset >= made.Length) return Invalid("the parent is not in the history of the operation");
         if (anchor.Side == TreeSide.Right) return parent.Offset == made.Length - 1 ? null : Invalid("only the last element of an insert takes a right child");
-        return made.IsMove || PartsAt(made, parent.Offset) ? null : Invalid("nothing goes between the halves of a character");
+        return made.IsMove || PartsAt(made, parent.Offset) ? null : Invalid("the insert would split a surrogate pair");
     }
 
     private bool PartsAt(Made insert, int offset) =>

@@ -32,7 +32,7 @@ public static class SequencePayloads
     public static IReadOnlyList<Literal.Map> Delete(RunView view, int index, int count)
     {
         if (count < 1 || index < 0 || index > view.Count - count)
-            throw new ArgumentOutOfRangeException(nameof(index), $"there is no such part: it has {view.Count}, indices from 0");
+            throw new ArgumentOutOfRangeException(nameof(index), $"the range is empty or out of bounds: the length is {view.Count}, and indices start at 0");
         return Delete(view.Ranges(index, count));
     }
 

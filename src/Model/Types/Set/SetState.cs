@@ -38,7 +38,7 @@ namespace Hhs.Model.Types.Set;
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation)
     {
-        if (operation.Has("barrier")) return new(RejectCode.InvalidOperation, "a set in a space has no barriers: order is what the space is for");
+        if (operation.Has("barrier")) return new(RejectCode.InvalidOperation, "a set in a space has no barriers, because the space already orders its operations");
         if (ReplicatedSet.CheckFormat(operation) is { } why) return why;
         var element = operation["element"];
         if (element is not null && !_create.AcceptRedundantAdd && Has(element))

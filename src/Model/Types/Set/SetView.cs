@@ -23,7 +23,7 @@ namespace Hhs.Model.Types.Set;
     /// <exception cref="InvalidOperationException">The set holds nested objects. Call <see cref="HasByHash"/> with an object's id instead.</exception>
     public bool Has(Literal element)
     {
-        if (set.Create.ContentType is not null) throw new InvalidOperationException("a set of nested objects is asked by the child's id");
+        if (set.Create.ContentType is not null) throw new InvalidOperationException("the set holds nested objects: call HasByHash with an object's id");
         return HasByHash(set.HashOf(element));
     }
 

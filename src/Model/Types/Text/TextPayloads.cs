@@ -56,6 +56,6 @@ public static class TextPayloads
     private static void Whole(TextView view, int index)
     {
         if (index > 0 && index < view.Count && char.IsLowSurrogate(view[index]))
-            throw new ArgumentException("between the halves of a surrogate pair", nameof(index));
+            throw new ArgumentException("the index is between the halves of a surrogate pair", nameof(index));
     }
 }

@@ -49,7 +49,7 @@ public sealed class SpaceSyntaxTests
 
     [Theory]
     [InlineData("stock take 1", ExitCode.BadInput, "a counter has no operation 'take'; it has add N")]
-    [InlineData("stock add 0", ExitCode.BadInput, "adding 0 says nothing")]
+    [InlineData("stock add 0", ExitCode.BadInput, "the amount to add must not be 0")]
     [InlineData("stock {\"action\":", ExitCode.BadInput, "is not JSON")]
     [InlineData("text delete 3..3", ExitCode.BadInput, "there is nothing from 3")]
     [InlineData("text insert -2=x", ExitCode.BadInput, "'-2' is not an index")]

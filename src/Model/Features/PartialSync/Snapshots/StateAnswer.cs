@@ -83,7 +83,7 @@ internal static class StateAnswer
         }
         if (!LiteralReader.TryRead(value.Span, out var literal, out why)) return false;
         if (literal is not Literal.Array { Items: [Literal.String root, Literal.Number] } || !ContentHash.TryParse(root.Value, out var hash))
-            return Fail("the root of a collection is none", out why);
+            return Fail("the root hash of a collection is malformed", out why);
         return RangeProof.TryRead(bytes, out var items, out why) && items.TryVerify(hash, head.Object, isKeyed, out range, out why);
     }
 
