@@ -25,5 +25,5 @@ internal sealed record HeldRange(string Collection, StateRange Range, IReadOnlyL
     /// <exception cref="InvalidDataException">The value is not canonical JSON, so the snapshot's signer built an invalid snapshot.</exception>
     public static Literal ValueOf(in StateItem item) =>
         LiteralReader.TryReadCanonical(item.Value.Span, out var literal, out _) ? literal
-            : throw new InvalidDataException($"the snapshot has a value that is not canonical JSON under '{Reject.Excerpt(Encoding.UTF8.GetString(item.Key.Span))}'");
+            : throw new InvalidDataException($"the snapshot has an invalid JSON value under '{Reject.Excerpt(Encoding.UTF8.GetString(item.Key.Span))}'");
 }

@@ -38,7 +38,7 @@ namespace Hhs.Model.Types.Set;
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation)
     {
-        if (operation.Has("barrier")) return new(RejectCode.InvalidOperation, "a set in a space has no barriers, because the space already orders its operations");
+        if (operation.Has("barrier")) return new(RejectCode.InvalidOperation, "a set in a space has no barriers: the space orders all operations");
         if (ReplicatedSet.CheckFormat(operation) is { } why) return why;
         var element = operation["element"];
         if (element is not null && !_create.AcceptRedundantAdd && Has(element))

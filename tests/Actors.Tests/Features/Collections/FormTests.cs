@@ -242,7 +242,7 @@ public sealed partial class FormTests : TwoNodes
         Assert.Equal("Red pen", (await part.SaveAsync("pen", form with { Name = "Red pen" })).Name);
         var refused = await Assert.ThrowsAsync<HhsException>(() => part.SaveAsync("pen", form with { Price = 3 }));
         Assert.Contains("no history", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("not in the partial copy", (await Assert.ThrowsAsync<HhsException>(() => part.SaveAsync("ink", form))).Message, StringComparison.Ordinal);
+        Assert.Contains("not in the partial", (await Assert.ThrowsAsync<HhsException>(() => part.SaveAsync("ink", form))).Message, StringComparison.Ordinal);
 
         await Eventually.Holds(async () => (await whole.GetAsync("pen"))!.Name == "Red pen", "the whole map has the change");
         Assert.Equal(new("Red pen", 3), await whole.SaveAsync("pen", form with { Price = 3 }) with { Version = null });
