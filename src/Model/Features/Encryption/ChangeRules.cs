@@ -11,11 +11,12 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
     {
         var right = _judge.Of(entry.Author, at);
         if (entry.Changes is [Change.Joins join] && entry is { Content: null, Needs.Count: 0 }) return right == Right.None ? WhyNotIn(join, entry.Author)
-            : "who is here already does not come in by a link";
-        if (entry.Content is not null && entry.Changes.Count > 0) return "what changes rights says nothing else";
+            : "a device that already has access cannot join by a link";
+        if (entry.Content is not null && entry.Changes.Count > 0) return "an entry that changes rights cannot also have content";
         if (entry.Content is not null && right < Right.Write) return "the author may not write";
         bool goes = entry.Changes.Any(change => change is Change.Strikes(var strike) && strike.Device == entry.Author);
-        if (goes && entry.Changes.Count > 1) return "a device that goes says nothing else";   // The revocation would make the other changes void.
+        // The revocation would make the other changes void.
+        if (goes && entry.Changes.Count > 1) return "a device that revokes itself cannot make other changes in the same entry";
         // A person's own key may only add and revoke devices.
         var device = _judge.DeviceOf(entry.Author, at);
         string person = device?.Person ?? entry.Author;
@@ -28,7 +29,7 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
         for (int i = 0; i < entry.Changes.Count; i++)
         {
             if ((about.Add(SubjectOf(entry.Changes[i])) ? WhyNot(entry.Changes[i], right, brings, [.. entry.Changes.Take(i)])
-                : "it is about the same as one before it") is { } why) return $"change {i + 1}: {why}";
+                : "an earlier change in this entry has the same subject") is { } why) return $"change {i + 1}: {why}";
         }
         return null;
     }
@@ -36,29 +37,29 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
     private string? WhyNot(Change change, Right right, string? own, Change[] before) => change switch
     {
         Change.Brings(var card) => WhyNotBrought(card, right, own, before),
-        Change.Closes(var link) => right < Right.Manage ? "only who manages closes a link"
+        Change.Closes(var link) => right < Right.Manage ? "only a manager can close a link"
             : obj.Within(at, SealedTags.Link, link).Count == 0 ? "there is no such link" : null,
         Change.Gives(var person, var what) => WhyNotDecided(person, what, right),
         Change.Opens opens => WhyNotOpened(opens, right),
         Change.Strikes(var strike) => Has(SealedTags.Struck, SealedTags.StruckBy(strike.Device, strike.Person.KeyId.ToString()))
-            ? "the device is struck already" : null,   // An unknown device can be revoked too, because its card may arrive later.
+            ? "the device is already revoked" : null,   // An unknown device can be revoked too, because its card may arrive later.
         Change.Undoes(var undone) => WhyNotUndone(undone, right),
         // A right can also be taken from a person who already lacks it, because the entry that took it first may become void.
         Change.Takes(var person, var what) => WhyNotDecided(person, (Right)Math.Max((int)what, (int)_judge.OfPerson(person, at)), right),
-        _ => "who comes in by a link does nothing else at once",
+        _ => "an entry that joins by a link cannot do anything else",
     };
 
     private string? WhyNotOpened(Change.Opens opens, Right right)
     {
-        if (right < Right.Manage) return "only who manages opens a link";
-        if (IsKnown(opens.Id)) return "the link's key is here already";
+        if (right < Right.Manage) return "only a manager can open a link";
+        if (IsKnown(opens.Id)) return "the link's key is already used in this object";
         bool isSigned = Statement.IsSigned(Change.OpeningText(obj.Id, opens.Right, opens.Uses), Change.OpeningProtocol, opens.ByLink, opens.Link);
         return isSigned ? null : "the link has not signed this";
     }
 
     private string? WhyNotUndone(ContentHash undone, Right right)
     {
-        if (right < Right.Own) return "only an owner undoes what others have said";
+        if (right < Right.Own) return "only an owner can undo an entry";
         bool isBefore = obj.Scope.Log.TryIndex(undone, out int number) && number > 0 && obj.Scope.Log.Includes(at, number);
         return isBefore ? null : "there is no such entry before this one";
     }
@@ -68,29 +69,29 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
     {
         if (obj.Owners.ContainsKey(person)) return "an owner has every right";
         var needed = about == Right.Manage ? Right.Own : Right.Manage;
-        return right < needed ? "only who manages gives and takes rights, and only an owner those of who manages" : null;
+        return right < needed ? "only a manager can give or take rights, and only an owner can appoint or demote a manager" : null;
     }
 
     private string? WhyNotBrought(Card card, Right right, string? own, Change[] others)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
-        if (right < Right.Manage && own != person) return "only its person, or who manages, brings in a device";
+        if (right < Right.Manage && own != person) return "only its person or a manager can add a device";
         if (IsKnown(device) && !(Has(SealedTags.Guest, device) && !Has(SealedTags.Device, device)
-            && obj.CardOf(device, at)!.Person.Equals(card.Person))) return "the device is here, or was";
-        if (Has(SealedTags.Struck, SealedTags.StruckBy(device, person))) return "the person has struck the device";
+            && obj.CardOf(device, at)!.Person.Equals(card.Person))) return "the device's key is already used in this object";
+        if (Has(SealedTags.Struck, SealedTags.StruckBy(device, person))) return "the person has revoked the device";
         int before = obj.Within(at, SealedTags.Brought, person).SelectMany(obj.CardsIn).Concat(others.OfType<Change.Brings>().Select(other => other.Card))
             .Where(other => other.Person.Equals(card.Person)).Select(other => other.Device).Distinct().Count();
         return before >= (right < Right.Manage ? DevicesMax : DevicesEverMax)
-            ? $"the person has brought {before} devices: who manages can bring more, up to {DevicesEverMax}" : null;
+            ? $"the person has added {before} devices: a manager can add more, up to {DevicesEverMax}" : null;
     }
 
     private string? WhyNotIn(Change.Joins join, string author)
     {
         string person = join.Card.Person.KeyId.ToString();
-        if (join.Card.Device.KeyId.ToString() != author) return "a link lets in the device that comes";
-        if (_judge.OfPerson(person, at) > Right.None) return "who reads already does not come by a link: he adds this device to his own, by his words";
+        if (join.Card.Device.KeyId.ToString() != author) return "the joining device must write the join itself";
+        if (_judge.OfPerson(person, at) > Right.None) return "a member cannot join again by a link: add this device with the member's recovery phrase";
         if (Has(SealedTags.TakenOf(Right.Read), person) || Has(SealedTags.Device, author) || Has(SealedTags.Struck, SealedTags.StruckBy(author, person)))
-            return "who was removed does not come back by a link: somebody who manages has to let him in";
+            return "a removed person or device cannot join again by a link: a manager must add them";
         if (_judge.Open(join.Link, at) is not { } link || link.Right != join.Right) return "the link is not open any more";
         if (obj.Within(at, SealedTags.Joined, join.Link).Count >= link.Uses) return $"the link is not open any more: it was for {link.Uses}";
         return Statement.IsSigned(Change.JoinText(author, obj.Id, obj.Scope.Log.PositionOf(at)), Change.JoinProtocol, join.ByLink, link.Link) ? null

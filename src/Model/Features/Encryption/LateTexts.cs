@@ -48,7 +48,7 @@ internal sealed class LateTexts(SealedObject obj, DagVersion at)
         bool isRemoval = changes.Any(change => change is Change.Takes or Change.Closes) && !changes.Any(change => change is Change.Gives or Change.Opens);
         if (!isRemoval) return $"entry {removal} is neither the removal of a member nor the closing of an invitation";
         if (_judge.IsUndone(entry)) return $"entry {removal} is undone already: name the entry that has taken its place";
-        return _judge.Counts(entry) ? null : $"entry {removal} does not count, so it keeps no text out";
+        return _judge.Counts(entry) ? null : $"entry {removal} is void, so it hides no text";
     }
 
     // Returns the change that limits a person to their present right, whichever rights the undone removal had taken.
@@ -76,7 +76,7 @@ internal sealed class LateTexts(SealedObject obj, DagVersion at)
     // Undoing a void removal would let the removed person receive keys again, so the plan is refused.
     private string? WhyNotUndone(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
         .Where(taking => _judge.OfPerson(taking.Person, at) >= Right.Read && Reader.IsBackByChance(obj, taking.Person, at))
-        .Select(taking => $"{taking.Person} gets nothing new since a removed manager has removed them: add or remove that person first").FirstOrDefault();
+        .Select(taking => $"{taking.Person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
 
     // A device revocation by its person voids the device's concurrent texts, unless it is concurrent with that person's removal.
     // So a removed member could backdate a revocation, which would take effect once the removal is undone.
@@ -87,7 +87,7 @@ internal sealed class LateTexts(SealedObject obj, DagVersion at)
         {
             var devices = obj.EntryAt(entry).Changes.OfType<Change.Strikes>().Select(change => change.Strike.Device);
             if (devices.FirstOrDefault(device => HasTextBeside(device, entry)) is { } struck)
-                return $"{obj.AuthorOf(entry)} has removed the device {struck} meanwhile. Texts of that device would go if the late ones came back";
+                return $"{obj.AuthorOf(entry)} has removed the device {struck} meanwhile. Restoring the late texts would hide texts of that device";
         }
         return null;
     }

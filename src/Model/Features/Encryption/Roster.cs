@@ -63,7 +63,7 @@ internal sealed class Roster(SealedObject obj, DagVersion at)
     {
         if (PersonOf(key) is { } person) return person == key ? $"{key} is a person" : $"{key} is a device of {person}";
         if (Has(SealedTags.Link, key)) return $"{key} is an invitation";
-        if (obj.CardOf(key, at) is not { } card) return $"{key} is no person, device or invitation of this object, as far as this device has heard";
+        if (obj.CardOf(key, at) is not { } card) return $"{key} is no person, device or invitation of this object, as far as this device knows";
         return IsStruck(card) ? $"{key} is a device that {card.Person.KeyId} has removed" : $"{key} is a device that two people claim, so it reads nothing";
     }
 

@@ -30,7 +30,7 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
                 changes.Add(change);
                 continue;
             }
-            why = new(RejectCode.InvalidOperation, $"change {changes.Count + 1} is none, or not signed by whom it has to be");
+            why = new(RejectCode.InvalidOperation, $"change {changes.Count + 1} is malformed, or lacks a valid signature");
             return null;
         }
         var keys = payload["keys"] is Literal.Map given ? EpochKeys.Of(given) : null;

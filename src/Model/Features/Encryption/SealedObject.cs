@@ -30,10 +30,11 @@ internal sealed class SealedObject : ReplicatedObject
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at)
     {
-        if (payload is not Literal.Map map || map.Text("action") != "seal") return Invalid("an entry of a private object seals something");
-        if (at.Tips.Length == 0 || Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors are none, or reach one another");
+        if (payload is not Literal.Map map || map.Text("action") != "seal") return Invalid("an entry of a private object must have the action 'seal'");
+        if (at.Tips.Length == 0 || Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length)
+            return Invalid("the entry has no predecessors, or one is an ancestor of another");
         if (SealedEntry.Read(map, isJudged: false, out var why) is not { } entry) return why;
-        if (KeyOf(entry, at) is not { } key) return Invalid($"author '{entry.Author}' is nobody here");
+        if (KeyOf(entry, at) is not { } key) return Invalid($"author '{entry.Author}' is unknown in this object");
         if (!BoundSignature.TryVerify(map, key, Scope, TypeId, Scope.Log.PositionOf(at), out why)) return why;
         return new ChangeRules(this, at).WhyNot(entry) is { } refusal ? Invalid(refusal) : Verdict.Valid;
     }
@@ -43,12 +44,13 @@ internal sealed class SealedObject : ReplicatedObject
     {
         if (literal is not Literal.Map create || create.Text("action") != "create") return Invalid("an object begins with its create payload");
         if (SealedEntry.Read(create, isJudged: false, out var why) is not { } entry) return why;
-        if (OwnersIn(create, isJudged: false) is not { Count: > 0 } owners) return Invalid("the owners are none, or one of them has not signed");
+        if (OwnersIn(create, isJudged: false) is not { Count: > 0 } owners)
+            return Invalid("the list of owners is empty, or an owner is invalid or listed twice");
         var author = owners.GetValueOrDefault(entry.Author)?.Person;
         if (entry.Changes is [Change.Brings(var card)] && author is null && owners.ContainsKey(card.Person.KeyId.ToString())
             && card.Device.KeyId.ToString() == entry.Author) author = card.Device;
         if (author is null || (entry.Changes.Count > 0 && owners.ContainsKey(entry.Author))
-            || entry.Keys?.Epoch != entry.Content?.Epoch) return Invalid("the first entry is an owner's, and has the keys of its content");
+            || entry.Keys?.Epoch != entry.Content?.Epoch) return Invalid("an owner must write the create entry, with the keys of its content");
         Span<byte> signature = stackalloc byte[BoundSignature.SignatureBytes];
         if (!BoundSignature.TryReadSignature(create, signature)) return new(RejectCode.Malformed, "the signature is not 64 bytes in canonical Base64");
         return author.TryVerify(TextOfCreate(create), signature, out why) ? null : why;

@@ -68,7 +68,8 @@ public static class CapabilityPayloads
     private static void RequireFree(string capName)
     {
         if (capName != CapabilityType.CreatorManager) return;
-        throw new ArgumentException($"'{capName}' is reserved: as a manager it stands for the creators, so no capability can be called so", nameof(capName));
+        throw new ArgumentException(
+            $"'{capName}' is reserved: in a list of managers it means the creators, so no capability can have this name", nameof(capName));
     }
 
     private static Literal.Map WithOrigins(Literal.Map payload, IReadOnlyList<ContentHash>? origins) => origins is null ? payload

@@ -33,14 +33,14 @@ public abstract class GuardedObject : ReplicatedObject
     {
         if (payload is not Literal.Map map || map.Text("action") is not { } action) return Invalid("an operation is a map with an action");
         // Require one root and minimal predecessors (docs/protocol/views.md#operations). Otherwise one operation could be encoded as many different entries.
-        if (at.Tips.Length == 0) return Invalid("an operation has predecessors");
+        if (at.Tips.Length == 0) return Invalid("an operation must have predecessors");
         if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
         if (map.TryGet(Nonce, out var nonce) && nonce is not Literal.String { Value.Length: <= NonceUnitsMax })
             return Invalid("a nonce is a text of at most 64 units");
         if (Authority is null)
         {
             bool isAuthored = map.Has(SignedPayload.Author) || map.Has(SignedPayload.Signature);
-            return isAuthored ? Invalid("the object takes no authored operations") : CheckOperation(Bare(map), at);
+            return isAuthored ? Invalid("the object has no permissions, so it accepts no signed operations") : CheckOperation(Bare(map), at);
         }
         if (Authority.CheckReadable(at) is { } unreadable) return unreadable;
         if (action == ObjectAuthority.RefAdvance) return Authority.CheckRefAdvance(map, at);

@@ -210,7 +210,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     private Verdict? CheckPosition(DagVersion at)
     {
-        if (at.Tips.Length == 0) return Invalid("an operation has predecessors");
+        if (at.Tips.Length == 0) return Invalid("an operation must have predecessors");
         return Scope.Log.MinimalCover(at).Tips.Length == at.Tips.Length ? null : Invalid("the predecessors reach one another");
     }
 

@@ -61,7 +61,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
     public override Verdict Check(Literal payload, DagVersion at)
     {
         if (payload is not Literal.Map map) return Invalid("an entry of a space is a map");
-        if (at.Tips.Length == 0) return Invalid("an entry of a space has predecessors");
+        if (at.Tips.Length == 0) return Invalid("an entry of a space must have predecessors");
         if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
         if (SpaceEntryReader.KeyOf(map, out var why) is not { } key) return why;
         _rules.CatchUp();
@@ -108,7 +108,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
         if (entry is SpaceEntry.Capability operation) return _authority!.Capabilities.CheckAuthored(operation.Payload, at);
         var before = _settler.StateOf(_settler.At(at)!);
         if (entry is SpaceEntry.Member && before.Members.Count >= Create.MembersMax)
-            return new(RejectCode.OverLimit, $"the space has {Create.MembersMax} members, and no room for more");
+            return new(RejectCode.OverLimit, $"the space has {Create.MembersMax} members, which is its limit");
         if (entry is SpaceEntry.Transact transaction && transaction.Require.Select(c => c.Check(before)).FirstOrDefault(c => c is not null) is { } none)
             return none;
         return _rules.JudgeNew(entry, at, before).Reason switch
@@ -169,7 +169,7 @@ public sealed class ReplicatedSpace : ReplicatedObject
         SpacePayloads.Sign(Scope.Once(payload), author, Scope, Scope.Log.PositionOf(at));
 
     private int NumberOf(string hash) =>
-        Scope.Log.TryIndex(ContentHash.Parse(hash), out int number) ? number : throw new UnreachableException("an admitted resolve of nothing");
+        Scope.Log.TryIndex(ContentHash.Parse(hash), out int number) ? number : throw new UnreachableException("an admitted resolve has no transaction");
 
     private static IEnumerable<string> MembersIn(Literal.Map payload)
     {

@@ -47,7 +47,7 @@ internal abstract class SpaceCondition
             if (!state.Members.TryGetValue(member.Entry, out var own) || own.ConditionOf(kind, argument) is not null) return null;
             return new(
                 RejectCode.InvalidOperation,
-                $"member '{Reject.Excerpt(member.Name)}' has no condition '{Reject.Excerpt(kind)}', or not with what it says");
+                $"member '{Reject.Excerpt(member.Name)}' has no condition '{Reject.Excerpt(kind)}', or its argument is invalid");
         }
     }
 

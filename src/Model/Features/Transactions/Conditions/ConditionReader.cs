@@ -52,7 +52,7 @@ internal sealed class ConditionReader<TCondition> where TCondition : class
         }
         if (TryComposition(map, out var items, out bool needsAll)) return ReadParts(items, needsAll, depth + 1, out why);
         var one = _readOne(map);
-        if (one is null) why = new(RejectCode.InvalidOperation, $"no condition '{KindOf(map)}' here, or not with what it says");
+        if (one is null) why = new(RejectCode.InvalidOperation, $"no condition '{KindOf(map)}' here, or its argument is invalid");
         return one;
     }
 
