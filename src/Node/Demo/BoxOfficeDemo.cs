@@ -131,7 +131,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         {
             await AgreeAsync([office]);
             bool isAlone = _ledger.Sales.All(sale => sale.Entry.IsLive && OfficeOf(sale) == office);
-            Must(isAlone && _ledger.Sales.Count == SalesEach, $"{office.Name} does not stand as if it had sold alone");
+            Must(isAlone && _ledger.Sales.Count == SalesEach, $"{office.Name} should have exactly its own sales, all committed");
         }
         await All.MeetAsync("house");
         await AgreeAsync(All);
@@ -142,7 +142,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
             bool wasTaken = lost.Entry.Failed == 0;
             var winner = lost.Entry.Winners.Select(SaleOf).FirstOrDefault();
             bool isRightWinner = winner is { Entry.IsLive: true } && (!wasTaken || winner.Seat == lost.Seat);
-            Must(isRightWinner, $"no winner is named to {lost.Owner}, who lost seat {lost.Seat}");
+            Must(isRightWinner, $"no valid winner is named for {lost.Owner}, who lost seat {lost.Seat}");
             _losses.Add(new(OfficeOf(lost), lost, wasTaken ? winner : null));
         }
         await _theatre.DoAsync("review house");
@@ -158,7 +158,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         if (_losses.FirstOrDefault(loss => loss.To is not null) is { } first)
         {
             string? why = (await first.Office.TryWriteAsync($"resolve house {first.Sale.Entry.Entry} retry")).Refusal;
-            Must(why is not null, $"the retry for seat {first.Sale.Seat}, which is sold, was taken");
+            Must(why is not null, $"the retry for seat {first.Sale.Seat}, which is sold, was accepted");
             stage.Say($"{first.Sale.Owner} tries again for seat {first.Sale.Seat}, and is refused: {why}.");
         }
 
@@ -201,7 +201,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         DemoNode[] present = [_theatre, .. _offices[1..], _oldStore];
         await present.MeetAsync("house");
         await AgreeAsync(present);
-        Must(_account.Entries.Take(wereFinal.Count).Select(entry => entry.ToJson()).SequenceEqual(wereFinal), "what was final has changed");
+        Must(_account.Entries.Take(wereFinal.Count).Select(entry => entry.ToJson()).SequenceEqual(wereFinal), "final transactions have changed");
 
         var unsealed = await _theatre.DoAsync($"show house {string.Join(' ', _headsBeforeSeal.Concat(late).Select(head => $"--at {head}"))}");
         var ownersWithoutSeal = SpaceAccount.ValueOf(unsealed.Last, "seats")!.Value;

@@ -19,7 +19,7 @@ internal sealed record SpaceAccount(IReadOnlyList<SpaceEntry> Entries, JsonEleme
         foreach (var (node, account) in nodes.Zip(accounts).Where(one => one.Second.Text != accounts[0].Text))
         {
             var (one, other) = accounts[0].Text.Split('\n').Zip(account.Text.Split('\n')).First(lines => lines.First != lines.Second);
-            throw DemoTeam.Failed($"{nodes[0].Name} and {node.Name} have the same entries, and say different things: {one} and {other}");
+            throw DemoTeam.Failed($"{nodes[0].Name} and {node.Name} have the same entries, but report different results: {one} and {other}");
         }
         return accounts[0];
 

@@ -64,8 +64,8 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     {
         // Probes, Prometheus and joining nodes call these paths from other machines, by host name. The responses reveal no individual peers or objects.
         if (!IPAddress.IsLoopback(listening) && path is "/health/live" or "/health/ready" or "/metrics" or SeedsPath) return null;
-        if (caller is null || !IPAddress.IsLoopback(caller)) return "other machines get /health/live, /health/ready and /metrics";
-        return IsForThisMachine(asked) ? null : "ask by an IP address or localhost";
+        if (caller is null || !IPAddress.IsLoopback(caller)) return "other machines may request only /health/live, /health/ready and /metrics";
+        return IsForThisMachine(asked) ? null : "use an IP address or localhost as the host name";
     }
 
     // Guards against DNS rebinding: a web page could resolve its own name to 127.0.0.1, and then read the responses.

@@ -44,7 +44,7 @@ public sealed partial class PhraseTests
         string copy = Path.Combine(laptop.Path, "copy.db");
         await Done(laptop, "create", "text", "diary", "--private");
         await Done(laptop, "insert", "diary", "0", "zebras");
-        Assert.Contains("not on paper yet", (await Done(laptop, "backup", copy)).Errors, StringComparison.Ordinal);
+        Assert.Contains("you have not saved yours", (await Done(laptop, "backup", copy)).Errors, StringComparison.Ordinal);
 
         File.Copy(Path.Combine(laptop.Path, "identity.json"), Path.Combine(disk.Path, "identity.json"));
         Assert.Contains("only half of your recovery phrase", (await Done(disk, "restore", copy)).Errors, StringComparison.Ordinal);

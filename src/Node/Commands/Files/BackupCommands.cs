@@ -44,7 +44,7 @@ internal static class BackupCommands
         context.Report.Write(
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },
             () => $"{Told(report)} are in {file}. The identity is not: keep a copy of {identity} in a safe place.");
-        if (report.IsPhraseUnwritten) context.Report.Warn("the copy has no recovery phrase, and yours is not on paper yet. Write it down: 'hhs id --words'");
+        if (report.IsPhraseUnwritten) context.Report.Warn("the backup has no recovery phrase, and you have not saved yours. Write it down: 'hhs id --words'");
         if (report.HasReferences) await WarnOfAttachmentsAsync(context, file, cancel);
         return ExitCode.Ok;
     }

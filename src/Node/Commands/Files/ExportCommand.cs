@@ -18,7 +18,7 @@ internal static class ExportCommand
         var archive = Options.Path("--archive", "FILE",
             "Write the objects with their full history into this file, for 'hhs import'. It includes the objects that they refer to");
         var without = new Option<bool>("--without-attachments") { Description = "Leave attached files out of the archive" };
-        var format = ImportCommand.Choice<FileFormat>("--format", "The format, if the file's name does not tell. Default: csv");
+        var format = ImportCommand.Choice<FileFormat>("--format", "The output format. Default: by the file's extension, else csv");
         format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // Workbooks can be imported, but not exported.
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
@@ -36,7 +36,7 @@ internal static class ExportCommand
             if (parsed.GetValue(archive) is { } whole)
                 return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, !parsed.GetValue(without), acceptsLoss, cancel);
             if (parsed.GetValue(without)) throw CommandException.BadInput("--without-attachments is for --archive FILE: a table has only the references");
-            if (named.Length > 1) throw CommandException.BadInput("one object makes one table: name one, or use --archive FILE");
+            if (named.Length > 1) throw CommandException.BadInput("only one object can be exported as a table: name one, or use --archive FILE");
             var options = new ExportOptions
             {
                 Format = parsed.GetValue(format),

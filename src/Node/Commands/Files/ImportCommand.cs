@@ -27,7 +27,7 @@ internal static class ImportCommand
         Description = "Column with the key of each item of a map. Default: 'key' or 'id'",
         HelpName = "COLUMN",
     };
-    private static readonly Option<FileFormat?> Format = Choice<FileFormat>("--format", "The format, if the file's name and content do not tell");
+    private static readonly Option<FileFormat?> Format = Choice<FileFormat>("--format", "The file's format. Default: detected from its name and content");
     private static readonly Option<string?> Encoding = new("--encoding")
     {
         Description = "Encoding of a text that is not UTF-8, such as windows-1252",
@@ -103,7 +103,8 @@ internal static class ImportCommand
             return await ArchiveCommands.ImportAsync(parsed, context, path, unfit, cancel);
         }
         string? into = parsed.GetValue(Into);
-        if (into is null && input is not null) throw CommandException.BadInput("say with --into OBJECT where the rows go");
+        if (into is null && input is not null)
+            throw CommandException.BadInput("standard input has no file name: add --into OBJECT to name the object that gets the rows");
         string name = into ?? Path.GetFileNameWithoutExtension(path);
         await using var node = await context.StartOfflineAsync();
         var target = await FindAsync(node, name);

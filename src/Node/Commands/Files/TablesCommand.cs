@@ -35,7 +35,7 @@ internal static class TablesCommand
         };
         var isSure = new Option<bool>("--yes")
         {
-            Description = "Confirm: also for a private object, whose table is not encrypted. Also if edits wait for another node",
+            Description = "Confirm an unencrypted table of a private object, or taking the tables over from another node with pending edits",
         };
         var writes = new Option<bool>("--write")
         {

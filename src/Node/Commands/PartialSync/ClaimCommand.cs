@@ -35,7 +35,7 @@ internal static class ClaimCommand
         {
             var context = new CommandContext(parsed);
             var claim = parsed.GetValue(Check) is { } path ? Read(parsed.GetValue(Content)!, path) : null;
-            if (claim is not null && parsed.GetValue(held)) throw CommandException.BadInput("either --check or --held, not both");
+            if (claim is not null && parsed.GetValue(held)) throw CommandException.BadInput("give either --check or --held, not both");
             await using var node = await context.OpenOfflineAsync();
             var id = new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!);
             if (parsed.GetValue(held))

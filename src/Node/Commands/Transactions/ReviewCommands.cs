@@ -75,7 +75,7 @@ internal static class ReviewCommands
 
     public static Command Seal()
     {
-        var command = new Command("seal", "Make the transactions of a space final, as far as they are here. Only its --seal-authority may");
+        var command = new Command("seal", "Make all locally stored transactions of a space final. Only its --seal-authority may do that");
         return SpaceCommand.On(command, async (_, context, space) =>
         {
             if (!space.HasFinality)

@@ -119,7 +119,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
             if (map[kind] is Literal.Array parts)
                 return Literal.Map.Of((kind, new Literal.Array([.. parts.Items.ToArray().Select(part => WithIds(part, text))])));
         }
-        if (map.Text("member") is not { } name) throw CommandException.BadInput($"--require '{text}': a condition in JSON names its \"member\"");
+        if (map.Text("member") is not { } name) throw CommandException.BadInput($"--require '{text}': a condition in JSON must name its \"member\"");
         return name == SpacePayloads.Capabilities ? map : map.With("member", Member(name).Id.ToString());
     }
 

@@ -85,7 +85,7 @@ internal sealed record TransactionFile(IReadOnlyList<Literal> Require, IReadOnly
             if (key is not ("require" or "do" or "onConflict"))
                 throw CommandException.BadInput($"{path}: there is no field '{key}' in a transaction: expected {Shape}");
         }
-        if (map.Has("onConflict") && map.Text("onConflict") is null) throw CommandException.BadInput($"{path}: onConflict is \"void\" or \"review\"");
+        if (map.Has("onConflict") && map.Text("onConflict") is null) throw CommandException.BadInput($"{path}: onConflict must be \"void\" or \"review\"");
         return new(Items(map, "require", path), Items(map, "do", path), map.Text("onConflict"));
     }
 
@@ -107,7 +107,7 @@ internal sealed record TransactionFile(IReadOnlyList<Literal> Require, IReadOnly
     {
         null => [],
         Literal.Array array => array.Items.ToArray(),
-        _ => throw CommandException.BadInput($"{path}: {field} is a list: expected {Shape}"),
+        _ => throw CommandException.BadInput($"{path}: {field} must be a list: expected {Shape}"),
     };
 
     private const string Shape = "{\"require\":[...], \"do\":[...], \"onConflict\":\"void\" or \"review\"}";

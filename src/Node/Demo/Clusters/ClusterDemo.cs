@@ -183,7 +183,7 @@ internal sealed class ClusterDemo
 
     private static async Task<string[]> HadAsync(DemoNode node) => ObjectsIn(await node.TryAsync("cluster objects", patience: LookMax)) is [_, ..] had
         ? had
-        : throw DemoTeam.Failed($"{node.Name} has no objects, or does not say which");
+        : throw DemoTeam.Failed($"{node.Name} has no objects, or did not list them");
 
     private static string[] ObjectsIn(CommandReply reply) => reply.IsOk ? reply.Last.Texts("objects") : [];
 

@@ -47,7 +47,7 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
                     continue;
                 }
                 if (signalled.Elapsed.TotalSeconds > MoveSecondsMax)
-                    throw DemoTeam.Failed($"{waiting.Count + 1} objects take no write {MoveSecondsMax} s after their node was gone; one is {id}");
+                    throw DemoTeam.Failed($"{waiting.Count + 1} objects accept no writes {MoveSecondsMax} s after their node stopped, such as {id}");
                 waiting.Enqueue(id);
                 await Task.Delay(50, nodes[0].Cancel);
             }

@@ -44,7 +44,7 @@ public sealed class SpaceSyntaxTests
     [InlineData("twin atLeast 1", ExitCode.BadInput, "2 objects of the space are called 'twin': give the id")]
     [InlineData("capabilities holds bob", ExitCode.BadInput, "expected capabilities holds KEYID=PERMISSION")]
     [InlineData("capabilities holds bob=write", ExitCode.BadInput, "'bob' is not a key id")]
-    [InlineData("{\"atLeast\":\"1\"}", ExitCode.BadInput, "names its \"member\"")]
+    [InlineData("{\"atLeast\":\"1\"}", ExitCode.BadInput, "must name its \"member\"")]
     public void A_condition_that_makes_no_sense_is_refused(string text, int code, string says) => Refused(code, says, syntax => syntax.Condition(text));
 
     [Theory]
