@@ -1,6 +1,6 @@
 namespace Hhs.Protocols.Channel;
 
-/// <summary>The two keys of a channel, as one of its ends sees them. Only a handshake makes them.</summary>
+/// <summary>The send key and the receive key for one end of a secure channel. Only a handshake creates them.</summary>
 [EditorBrowsable(Never)] public sealed class ChannelKeys
 {
     internal ChannelKeys(byte[] send, byte[] receive) => (Send, Receive) = (send, receive);

@@ -4,12 +4,12 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Channel;
 
-/// <summary>Encrypted channel, once a handshake has given the keys: seals what we send, opens what arrives.</summary>
+/// <summary>Encrypted channel that uses the keys from a handshake to encrypt outgoing messages and decrypt incoming frames.</summary>
 /// <remarks>
-/// A frame is the ChaCha20-Poly1305 ciphertext of one message followed by its tag, without associated data. Nonce: four zero
-/// bytes, then the count of frames before it in that direction as 64 bits little-endian. So frames must be sealed in the order
-/// in which they are sent, and opened in the order of arrival. Source: docs/protocol/secure-channel.md.
-/// Not safe for use by two threads at once.
+/// A frame is the ChaCha20-Poly1305 ciphertext of one message followed by its tag, without associated data.
+/// The nonce is four zero bytes, then the number of earlier frames in that direction as 64 bits little-endian.
+/// So frames must be encrypted in the order of sending, and decrypted in the order of arrival.
+/// This class is not thread-safe. Source: docs/protocol/secure-channel.md.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class SecureChannel : IDisposable
 {
@@ -17,7 +17,7 @@ namespace Hhs.Protocols.Channel;
     private ulong _sent, _received;
     private bool _broken;
 
-    /// <summary>Starts a channel, both counts at zero.</summary>
+    /// <summary>Creates a channel with both frame counters at zero.</summary>
     public SecureChannel(ChannelKeys keys) : this(keys, 0, 0) { }
 
     internal SecureChannel(ChannelKeys keys, ulong sent, ulong received)
@@ -27,10 +27,10 @@ namespace Hhs.Protocols.Channel;
         (_sent, _received) = (sent, received);
     }
 
-    /// <summary>By how much a frame is longer than its message.</summary>
+    /// <summary>The number of bytes by which a frame is longer than its message.</summary>
     public const int Overhead = SealedBox.Overhead;
 
-    /// <summary>Seals a message into a new array.</summary>
+    /// <summary>Encrypts a message and returns the frame as a new array.</summary>
     public byte[] Seal(ReadOnlySpan<byte> message)
     {
         var frame = new byte[message.Length + Overhead];
@@ -38,9 +38,9 @@ namespace Hhs.Protocols.Channel;
         return frame;
     }
 
-    /// <summary>Seals a message; it may already lie at the start of the frame's own memory.</summary>
-    /// <returns>Length of the frame: the message's and <see cref="Overhead"/>.</returns>
-    /// <exception cref="ArgumentException">There is no room for the frame.</exception>
+    /// <summary>Encrypts a message into <paramref name="frame"/>. The message may occupy the start of the same buffer.</summary>
+    /// <returns>The length of the frame, which is the length of the message plus <see cref="Overhead"/>.</returns>
+    /// <exception cref="ArgumentException">The buffer is too small for the frame.</exception>
     public int Seal(ReadOnlySpan<byte> message, Span<byte> frame)
     {
         int length = message.Length + Overhead;
@@ -51,11 +51,11 @@ namespace Hhs.Protocols.Channel;
         return length;
     }
 
-    /// <summary>Opens a frame in its own memory.</summary>
-    /// <remarks>Errors: <see cref="RejectCode.BadCiphertext"/>, from then on for every frame: the connection is to be closed.</remarks>
-    /// <param name="frame">What arrived; overwritten.</param>
-    /// <param name="message">The start of the frame's memory, now the message; may be empty.</param>
-    /// <param name="why">The reason, when the answer is false.</param>
+    /// <summary>Decrypts a frame in place. Returns false if the frame cannot be decrypted.</summary>
+    /// <remarks>After one failure, every later frame also fails with <see cref="RejectCode.BadCiphertext"/>, so close the connection.</remarks>
+    /// <param name="frame">The received frame, which is overwritten.</param>
+    /// <param name="message">The decrypted message, at the start of the frame's buffer. It may be empty.</param>
+    /// <param name="why">The reason, if the result is false.</param>
     public bool TryOpenInPlace(Memory<byte> frame, out ReadOnlyMemory<byte> message, out Reject why)
     {
         message = default;
@@ -65,12 +65,12 @@ namespace Hhs.Protocols.Channel;
         return true;
     }
 
-    /// <summary>Opens a frame.</summary>
-    /// <remarks>Errors: <see cref="RejectCode.BadCiphertext"/>, from then on for every frame: the connection is to be closed.</remarks>
-    /// <param name="frame">What arrived.</param>
-    /// <param name="message">Exactly as long as the message will be: the frame's length less <see cref="Overhead"/>. May be the frame's own memory.</param>
-    /// <param name="why">The reason, when the answer is false.</param>
-    /// <exception cref="ArgumentException">The frame holds a message of another length.</exception>
+    /// <summary>Decrypts a frame into <paramref name="message"/>. Returns false if the frame cannot be decrypted.</summary>
+    /// <remarks>After one failure, every later frame also fails with <see cref="RejectCode.BadCiphertext"/>, so close the connection.</remarks>
+    /// <param name="frame">The received frame.</param>
+    /// <param name="message">The output buffer, exactly <see cref="Overhead"/> bytes shorter than the frame. It may be the frame's own buffer.</param>
+    /// <param name="why">The reason, if the result is false.</param>
+    /// <exception cref="ArgumentException">The output buffer does not have the length of the message.</exception>
     public bool TryOpen(ReadOnlySpan<byte> frame, Span<byte> message, out Reject why)
     {
         int length = frame.Length - Overhead;
@@ -83,7 +83,7 @@ namespace Hhs.Protocols.Channel;
         return true;
     }
 
-    /// <summary>Forgets the keys.</summary>
+    /// <summary>Releases the keys.</summary>
     public void Dispose()
     {
         _send.Dispose();

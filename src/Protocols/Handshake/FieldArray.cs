@@ -4,7 +4,9 @@ using Hhs.Model;
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>The encoding of handshake messages: <c>u32 count</c>, then per field <c>u32 length || bytes</c>, big-endian.</summary>
-/// <remarks>Source: docs/protocol/handshake.md#messages; what the original lets pass: docs/protocol/handshake.md#checks.</remarks>
+/// <remarks>
+/// Source: docs/protocol/handshake.md#messages. docs/protocol/handshake.md#checks lists the deviations that the TypeScript version accepts.
+/// </remarks>
 internal static class FieldArray
 {
     public static byte[] Write(params ReadOnlySpan<ReadOnlyMemory<byte>> fields)
@@ -23,12 +25,12 @@ internal static class FieldArray
         return bytes;
     }
 
-    /// <summary>Reads what a peer sent; the fields are slices of it.</summary>
+    /// <summary>Splits a received message into its fields. Returns false if the message is malformed or exceeds a limit.</summary>
     /// <param name="bytes">The message.</param>
-    /// <param name="wanted">How many fields there must be at least.</param>
-    /// <param name="fields">All fields there are.</param>
-    /// <param name="exact">Whether it is what <see cref="Write"/> makes: just the fields wanted, each of its stated length, and no more bytes.</param>
-    /// <param name="why">The reason, when the answer is false.</param>
+    /// <param name="wanted">The minimum number of fields.</param>
+    /// <param name="fields">All fields of the message, as slices of <paramref name="bytes"/>.</param>
+    /// <param name="exact">True if the encoding is canonical: it has no extra fields, no truncated field and no trailing bytes.</param>
+    /// <param name="why">The reason, if the result is false.</param>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, int wanted, out ReadOnlyMemory<byte>[] fields, out bool exact, out Reject why)
     {
         fields = [];
@@ -45,7 +47,7 @@ internal static class FieldArray
         {
             if (!TryReadLength(bytes, at, out uint length)) return Short(out why);
             var rest = bytes[(at + 4)..];
-            // As in the original, a length past the end gives a shorter field, which only the last one can survive.
+            // As in the TypeScript version, a length that runs past the end truncates the field. Only the last field can be truncated without an error.
             if (length > rest.Length) plain = false;
             read[i] = rest[..(int)Math.Min(length, (uint)rest.Length)];
             at += 4 + read[i].Length;

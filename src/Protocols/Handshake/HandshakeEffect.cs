@@ -3,26 +3,26 @@ using Hhs.Protocols.Channel;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>Instruction of a handshake to its caller, who carries them out in the order given.</summary>
+/// <summary>An action that a handshake asks its caller to perform. The caller performs the effects in the given order.</summary>
 [EditorBrowsable(Never)] public abstract record HandshakeEffect
 {
-    private HandshakeEffect() { }   // closed: an effect is one of those below
+    private HandshakeEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>Come back with <see cref="HandshakeInput.DeadlinePassed"/> after that time.</summary>
+    /// <summary>Start a timer, and pass <see cref="HandshakeInput.DeadlinePassed"/> to the handshake when the timer fires.</summary>
     public sealed record ArmDeadline(TimeSpan After) : HandshakeEffect;
 
-    /// <summary>Close the connection; nothing more is sent.</summary>
-    /// <param name="Why">Whose fault it is and what it was.</param>
+    /// <summary>Close the connection without sending anything more.</summary>
+    /// <param name="Why">The reason why the handshake failed.</param>
     public sealed record CloseTransport(Reject Why) : HandshakeEffect;
 
-    /// <summary>The peer is known: open a channel with these keys, disarm the deadline, give later frames to the channel.</summary>
-    /// <param name="Remote">Who is there.</param>
-    /// <param name="Keys">Keys of the channel.</param>
+    /// <summary>The peer is authenticated. Create a secure channel with these keys, cancel the deadline, and pass later frames to the channel.</summary>
+    /// <param name="Remote">The authenticated peer.</param>
+    /// <param name="Keys">The keys of the channel.</param>
     /// <param name="SendNoEarlierThan">
-    /// How long to keep back the first frame of our own, counted from now; zero except for an initiator whose peer may be the original.
+    /// The delay before this side may send its first frame. It is zero, except for an initiator whose peer may run the TypeScript version.
     /// </param>
     public sealed record Establish(VerifiedPeer Remote, ChannelKeys Keys, TimeSpan SendNoEarlierThan) : HandshakeEffect;
 
-    /// <summary>Send one transport message, as it is.</summary>
+    /// <summary>Send these bytes unchanged as one transport message.</summary>
     public sealed record SendFrame(ReadOnlyMemory<byte> Bytes) : HandshakeEffect;
 }

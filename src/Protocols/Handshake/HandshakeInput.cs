@@ -1,14 +1,14 @@
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>Input of a handshake.</summary>
+/// <summary>An event that drives a handshake: a received message or a timeout.</summary>
 [EditorBrowsable(Never)] public abstract record HandshakeInput
 {
-    private HandshakeInput() { }   // closed: an input is one of those below
+    private HandshakeInput() { }   // The private constructor limits the inputs to the nested types.
 
-    /// <summary>The time armed by <see cref="HandshakeEffect.ArmDeadline"/> is over.</summary>
+    /// <summary>The timer that <see cref="HandshakeEffect.ArmDeadline"/> started has fired.</summary>
     public sealed record DeadlinePassed : HandshakeInput;
 
-    /// <summary>A transport message came. The bytes are not kept after the step.</summary>
+    /// <summary>A transport message has arrived. The handshake holds no reference to the bytes after the step.</summary>
     /// <param name="Bytes">The whole message.</param>
     public sealed record FrameArrived(ReadOnlyMemory<byte> Bytes) : HandshakeInput;
 }

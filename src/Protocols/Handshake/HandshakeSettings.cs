@@ -2,19 +2,19 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>Our own identity and key agreements, for both roles of a handshake.</summary>
-/// <param name="Own">Our identity.</param>
-/// <param name="Agreements">Key agreements we take part in, the preferred first; at least one.</param>
+/// <summary>The identity and the key agreements of this node, used both as initiator and as responder of a handshake.</summary>
+/// <param name="Own">The secret key of this node.</param>
+/// <param name="Agreements">The supported key agreements, in order of preference. At least one is required.</param>
 [EditorBrowsable(Never)] public sealed record HandshakeSettings(SecretKey Own, IReadOnlyList<KeyAgreement> Agreements)
 {
-    /// <summary>Key agreements we take part in, the preferred first.</summary>
-    /// <exception cref="ArgumentException">There is none.</exception>
+    /// <summary>The supported key agreements, in order of preference.</summary>
+    /// <exception cref="ArgumentException">The list is empty.</exception>
     public IReadOnlyList<KeyAgreement> Agreements { get; } =
         Agreements.Count > 0 ? Agreements : throw new ArgumentException("a handshake needs a key agreement", nameof(Agreements));
 
-    /// <summary>Ours first, then the original's unless it is refused.</summary>
-    /// <param name="own">Our identity.</param>
-    /// <param name="refuseOriginal">Whether to talk to nobody whose initiator name an eavesdropper could read.</param>
+    /// <summary>Creates settings that prefer the native key agreement, with that of the TypeScript version as an optional fallback.</summary>
+    /// <param name="own">The secret key of this node.</param>
+    /// <param name="refuseOriginal">True to disable the fallback, in which an eavesdropper can learn the initiator's identity.</param>
     public static HandshakeSettings For(SecretKey own, bool refuseOriginal = false) =>
         new(own, refuseOriginal ? [KeyAgreement.Native] : [KeyAgreement.Native, KeyAgreement.Original]);
 

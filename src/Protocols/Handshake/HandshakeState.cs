@@ -1,14 +1,14 @@
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>State of a handshake, by what it awaits. Made by <see cref="IHandshake"/>, kept by the caller, looked into by nobody else.</summary>
+/// <summary>The state of a handshake. The caller stores it between steps and passes it back to the <see cref="IHandshake"/> that created it.</summary>
 [EditorBrowsable(Never)] public abstract record HandshakeState
 {
-    private HandshakeState() { }   // closed: a state is one of those below
+    private HandshakeState() { }   // The private constructor limits the states to the nested types.
 
-    /// <summary>Responder: nothing has come yet.</summary>
+    /// <summary>The responder waits for message 1.</summary>
     public sealed record AwaitingMsg1 : HandshakeState;
 
-    /// <summary>Initiator: message 1 is out.</summary>
+    /// <summary>The initiator has sent message 1 and waits for message 2.</summary>
     public sealed record AwaitingMsg2 : HandshakeState
     {
         internal AwaitingMsg2(byte[] t1) => T1 = t1;
@@ -16,7 +16,7 @@ namespace Hhs.Protocols.Handshake;
         internal byte[] T1 { get; }
     }
 
-    /// <summary>Responder: message 2 is out.</summary>
+    /// <summary>The responder has sent message 2 and waits for message 3.</summary>
     public sealed record AwaitingMsg3 : HandshakeState
     {
         internal AwaitingMsg3(KeyAgreement agreement, KemKeyPair own, byte[] t2) => (Agreement, Own, T2) = (agreement, own, t2);
@@ -28,9 +28,9 @@ namespace Hhs.Protocols.Handshake;
         internal byte[] T2 { get; }
     }
 
-    /// <summary>Keys are established: frames go to the channel from here on.</summary>
+    /// <summary>The handshake has succeeded. Later frames belong to the secure channel.</summary>
     public sealed record Established : HandshakeState;
 
-    /// <summary>The connection is given up; whatever still arrives changes nothing.</summary>
+    /// <summary>The handshake has failed. Later inputs are ignored.</summary>
     public sealed record Closed : HandshakeState;
 }

@@ -2,9 +2,9 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>The outcome of one step.</summary>
-/// <param name="Next">State to go on from.</param>
-/// <param name="Effects">What to do, in this order.</param>
+/// <summary>The result of one step of a handshake.</summary>
+/// <param name="Next">The state to pass to the next step.</param>
+/// <param name="Effects">The actions that the caller must perform, in this order.</param>
 [EditorBrowsable(Never)] public sealed record HandshakeStep(HandshakeState Next, IReadOnlyList<HandshakeEffect> Effects)
 {
     internal HandshakeStep(HandshakeState next, params HandshakeEffect[] effects) : this(next, (IReadOnlyList<HandshakeEffect>)effects) { }
@@ -14,16 +14,16 @@ namespace Hhs.Protocols.Handshake;
     internal static HandshakeStep Close(RejectCode code, string detail) => Close(new Reject(code, detail));
 }
 
-/// <summary>One side of the handshake. No clock, socket or thread in here; the caller carries out the effects.</summary>
+/// <summary>State machine for one side of the handshake. It uses no clock, socket or thread; the caller performs the effects.</summary>
 /// <remarks>
-/// Frames are given in the order of arrival, each step's effects carried out before the next frame: then a frame that came
-/// glued to message 3 is not lost, as it is in the original. Source: docs/protocol/handshake.md.
+/// Pass frames in the order of arrival, and perform each step's effects before passing the next frame.
+/// Then a frame that arrives together with message 3 is not lost, as it is in the TypeScript version. Source: docs/protocol/handshake.md.
 /// </remarks>
 [EditorBrowsable(Never)] public interface IHandshake
 {
-    /// <summary>The first step, once the transport is open.</summary>
+    /// <summary>Returns the first step. Call this once the transport is open.</summary>
     HandshakeStep Start();
 
-    /// <summary>Reacts to an input. Never throws on what a peer sent.</summary>
+    /// <summary>Handles an input and returns the next state and the effects. Invalid data from the peer never causes an exception.</summary>
     HandshakeStep Advance(HandshakeState state, HandshakeInput input);
 }

@@ -3,26 +3,26 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>A key encapsulation mechanism: one side publishes a key, the other makes a secret that only its holder can open.</summary>
-/// <remarks>Bytes of a peer never raise an exception. Source: docs/protocol/handshake.md#key-agreement.</remarks>
+/// <summary>A key encapsulation mechanism (KEM). One side publishes a public key, and the other side uses that key to send it a shared secret.</summary>
+/// <remarks>Invalid data from the peer never causes an exception. Source: docs/protocol/handshake.md#key-agreement.</remarks>
 [EditorBrowsable(Never)] public interface IKem
 {
-    /// <summary>A fresh key pair.</summary>
+    /// <summary>Generates a new key pair.</summary>
     KemKeyPair Generate(IRandomSource random);
 
-    /// <summary>A fresh secret of 32 bytes for the holder of a public key; false when the key is unusable.</summary>
+    /// <summary>Creates a 32-byte secret and its ciphertext for the owner of a public key. Returns false if the key is invalid.</summary>
     bool TryEncapsulate(
         IRandomSource random, ReadOnlySpan<byte> publicKey,
         [NotNullWhen(true)] out byte[]? ciphertext, [NotNullWhen(true)] out byte[]? secret);
 
-    /// <summary>The secret inside a ciphertext; false when the ciphertext is unusable.</summary>
+    /// <summary>Recovers the shared secret from a ciphertext. Returns false if the ciphertext is invalid.</summary>
     bool TryDecapsulate(KemKeyPair own, ReadOnlySpan<byte> ciphertext, [NotNullWhen(true)] out byte[]? secret);
 }
 
-/// <summary>One connection's key pair.</summary>
+/// <summary>An ephemeral KEM key pair, used for one connection.</summary>
 [EditorBrowsable(Never)] public sealed class KemKeyPair(byte[] publicKey, byte[] secretKey)
 {
-    /// <summary>The half that is sent.</summary>
+    /// <summary>The public key, which is sent to the peer.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; } = publicKey;
 
     internal ReadOnlyMemory<byte> SecretKey { get; } = secretKey;

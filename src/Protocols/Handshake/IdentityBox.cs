@@ -4,7 +4,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>The second field of message 3: the initiator's key and its signature, sealed under a fresh key with nonce zero.</summary>
+/// <summary>The second field of handshake message 3: the initiator's public key and signature, encrypted with a new key and a zero nonce.</summary>
 /// <remarks>Source: docs/protocol/handshake.md#messages.</remarks>
 internal static class IdentityBox
 {
@@ -17,7 +17,7 @@ internal static class IdentityBox
         return box;
     }
 
-    /// <summary>Opens the box and checks the signature.</summary>
+    /// <summary>Decrypts the initiator's public key and verifies its signature of the transcript. Returns false if either step fails.</summary>
     public static bool TryOpen(
         byte[] key, ReadOnlySpan<byte> box, ReadOnlySpan<byte> t3, bool strict, [NotNullWhen(true)] out PublicKey? initiator, out Reject why)
     {

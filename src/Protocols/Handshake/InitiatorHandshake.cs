@@ -4,13 +4,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>Handshake of the side that dialled. It names itself only after the responder has proved who it is.</summary>
-/// <param name="settings">Our identity and key agreements.</param>
-/// <param name="random">Source of the nonce and of the ephemeral key.</param>
-/// <param name="expectedRemote">The key that must be there, or null when anyone will do.</param>
+/// <summary>The handshake of the side that dialled. It reveals its own identity only after it has authenticated the responder.</summary>
+/// <param name="settings">The identity and key agreements of this node.</param>
+/// <param name="random">The random source for the nonce and the ephemeral key.</param>
+/// <param name="expectedRemote">The key id that the responder must have, or null to accept any responder.</param>
 [EditorBrowsable(Never)] public sealed class InitiatorHandshake(HandshakeSettings settings, IRandomSource random, KeyId? expectedRemote) : IHandshake
 {
-    /// <summary>Sends message 1: a nonce and the names of our key agreements.</summary>
+    /// <summary>Returns the first step, which sends message 1 with a nonce and the names of the supported key agreements.</summary>
     public HandshakeStep Start()
     {
         var nonce = new byte[HandshakeLimits.NonceBytes];
@@ -27,18 +27,18 @@ namespace Hhs.Protocols.Handshake;
     {
         (HandshakeState.AwaitingMsg2 s, HandshakeInput.FrameArrived f) => OnMsg2(s, f.Bytes),
         (HandshakeState.AwaitingMsg2, HandshakeInput.DeadlinePassed) => HandshakeStep.Close(RejectCode.TimedOut, "no message 2"),
-        (HandshakeState.Closed or HandshakeState.Established, HandshakeInput.DeadlinePassed) => new(state),   // a late timer is harmless
+        (HandshakeState.Closed or HandshakeState.Established, HandshakeInput.DeadlinePassed) => new(state),   // Ignore a late timer.
         (HandshakeState.Closed, _) => new(state),
         _ => HandshakeStep.Close(RejectCode.UnexpectedMessage, $"in {state.GetType().Name}"),
     };
 
-    // The order of the checks is the original's: key, expected peer, suite, signature, key agreement.
+    // The checks run in the same order as in the TypeScript version: key, expected peer, suite, signature, key agreement.
     private HandshakeStep OnMsg2(HandshakeState.AwaitingMsg2 state, ReadOnlyMemory<byte> frame)
     {
         if (!FieldArray.TryRead(frame, 4, out var fields, out bool exact, out var why)) return HandshakeStep.Close(why);
         if (!PublicKey.TryDecode(fields[0].Span, out var key, out why)) return HandshakeStep.Close(why);
 
-        // Message 3 tells who we are, so the pinned key is compared before any byte of it exists.
+        // Message 3 reveals this node's identity, so check the expected key before building that message.
         if (expectedRemote is { } pinned && key.KeyId != pinned)
             return HandshakeStep.Close(RejectCode.UnexpectedRemote, $"{key.KeyId.Short} answers for {pinned.Short}");
 
@@ -58,7 +58,7 @@ namespace Hhs.Protocols.Handshake;
         var keys = agreement.Derive(secret, t3);
         byte[] msg3 = FieldArray.Write(ciphertext, IdentityBox.Seal(keys.Identity, settings.Own, t3));
 
-        // The original loses a frame that it reads in one go with message 3.
+        // The TypeScript version loses a frame that it reads together with message 3, so delay the first frame.
         var hold = agreement.Kind == PeerKind.Original ? HandshakeLimits.FirstFrameHold : TimeSpan.Zero;
         return new(
             new HandshakeState.Established(), new HandshakeEffect.SendFrame(msg3),

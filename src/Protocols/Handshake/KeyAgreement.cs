@@ -4,13 +4,15 @@ using Hhs.Protocols.Channel;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>Key agreement by its name in message 1: a KEM, the labels of its keys, and how strictly messages are read.</summary>
+/// <summary>
+/// A key agreement that handshake message 1 can offer by name. It defines the KEM, the key derivation labels and the strictness of parsing.
+/// </summary>
 /// <remarks>
-/// <para>The original has a flaw that it cannot be rid of by one side: the identity box of message 3 and the initiator's first
-/// frame use one key and one nonce, so an eavesdropper who can guess the first frame reads the initiator's name.
-/// Our own name selects the same messages with a key of its own for that box. It is offered first; the original skips
-/// names it does not know; and message 1 is in the transcript that the responder signs, so nobody can strip it on the way.</para>
-/// <para>More KEMs, post-quantum ones included, join as further instances.</para>
+/// <para>The key agreement of the TypeScript version has a flaw that one side cannot fix alone. The encrypted identity in message 3 and the
+/// initiator's first frame use the same key and nonce. So an eavesdropper who guesses the first frame can read the initiator's identity.</para>
+/// <para>The native key agreement uses the same messages, but a separate key for the identity. It is offered first, and the TypeScript version
+/// skips unknown names. An attacker cannot remove the offer, because message 1 is part of the transcript that the responder signs.</para>
+/// <para>To support another KEM, such as a post-quantum one, add another instance.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class KeyAgreement
 {
@@ -26,26 +28,28 @@ namespace Hhs.Protocols.Handshake;
         _responderToInitiator = Encoding.ASCII.GetBytes(responderToInitiator);
     }
 
-    /// <summary>Ours: a key of its own for the identity box, and messages read to the letter.</summary>
+    /// <summary>The key agreement of this library. It encrypts the initiator's identity with a separate key, and accepts only canonical messages.</summary>
     public static readonly KeyAgreement Native = new(
         "hhs-actors/x25519-hkdf-v1", PeerKind.Native, new X25519Kem(),
         "hhs-actors-identity-i2r", "hhs-actors-i2r", "hhs-actors-r2i");
 
-    /// <summary>The original's: the identity box shares key and nonce with the first frame.</summary>
-    /// <remarks>The labels are those of the running code, not of the published text. Source: docs/protocol/handshake.md#transcript.</remarks>
+    /// <summary>The key agreement of the TypeScript version. It uses the same key and nonce for the initiator's identity and first frame.</summary>
+    /// <remarks>
+    /// The labels follow the TypeScript code, which differs from its published specification. Source: docs/protocol/handshake.md#transcript.
+    /// </remarks>
     public static readonly KeyAgreement Original = new(
         "x25519-hkdf", PeerKind.Original, new X25519Kem(), "hhs3-auth-i2r", "hhs3-auth-i2r", "hhs3-auth-r2i");
 
-    /// <summary>The name in messages 1 and 2.</summary>
+    /// <summary>The name that identifies this key agreement in messages 1 and 2.</summary>
     public string Name { get; }
 
-    /// <summary>What choosing it shows about the peer.</summary>
+    /// <summary>The kind of software that a peer is assumed to run if this key agreement is chosen.</summary>
     public PeerKind Kind { get; }
 
-    /// <summary>The mechanism.</summary>
+    /// <summary>The key encapsulation mechanism.</summary>
     public IKem Kem { get; }
 
-    /// <summary>Whether extra fields, trailing bytes and odd lengths close the connection, which the original lets pass.</summary>
+    /// <summary>Whether extra fields, trailing bytes and wrong lengths close the connection. The TypeScript version accepts them.</summary>
     internal bool Strict => Kind == PeerKind.Native;
 
     internal SessionKeys Derive(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> t3) =>
@@ -59,7 +63,7 @@ namespace Hhs.Protocols.Handshake;
     }
 }
 
-/// <summary>The three keys of one connection.</summary>
+/// <summary>The three derived keys of a connection: one for the initiator's identity and one for each direction.</summary>
 internal readonly record struct SessionKeys(byte[] Identity, byte[] InitiatorToResponder, byte[] ResponderToInitiator)
 {
     public ChannelKeys ForInitiator => new(InitiatorToResponder, ResponderToInitiator);

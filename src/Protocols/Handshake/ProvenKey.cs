@@ -3,18 +3,20 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>A public key in a message, together with a signature over the transcript: the same in messages 2 and 3.</summary>
-/// <remarks>Weak signatures are refused, as newer originals do: unlike with entries, nothing that is stored rests on this verdict.</remarks>
+/// <summary>Verifies that a peer owns the public key in handshake message 2 or 3, by checking its signature of the transcript.</summary>
+/// <remarks>
+/// Weak signatures are rejected, as in newer TypeScript versions. This is safe because, unlike with entries, no stored data depends on the result.
+/// </remarks>
 internal static class ProvenKey
 {
-    /// <summary>Checks the signature and, where it counts, that the message is spelled in the one way there is.</summary>
-    /// <param name="key">The key as decoded.</param>
-    /// <param name="serialized">The key as it came.</param>
-    /// <param name="signature">The signature as it came.</param>
-    /// <param name="transcript">What is signed.</param>
-    /// <param name="strict">Whether the spelling counts.</param>
-    /// <param name="exact">Whether the message around it was spelled so.</param>
-    /// <param name="why">The reason, when the answer is false.</param>
+    /// <summary>Returns true if the signature is valid and, in strict mode, the key and the message have their canonical encoding.</summary>
+    /// <param name="key">The decoded public key.</param>
+    /// <param name="serialized">The public key as received.</param>
+    /// <param name="signature">The signature as received.</param>
+    /// <param name="transcript">The signed transcript hash.</param>
+    /// <param name="strict">Whether the canonical encoding is required.</param>
+    /// <param name="exact">Whether the enclosing message had the canonical encoding.</param>
+    /// <param name="why">The reason, if the result is false.</param>
     public static bool Check(
         PublicKey key, ReadOnlySpan<byte> serialized, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> transcript,
         bool strict, bool exact, out Reject why)

@@ -3,12 +3,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>Handshake of the side that was dialled. It proves itself first, then learns who called.</summary>
-/// <param name="settings">Our identity and key agreements.</param>
-/// <param name="random">Source of the connection's KEM key.</param>
+/// <summary>The handshake of the side that accepted the connection. It proves its own identity first, and then authenticates the initiator.</summary>
+/// <param name="settings">The identity and key agreements of this node.</param>
+/// <param name="random">The random source for the connection's KEM key.</param>
 [EditorBrowsable(Never)] public sealed class ResponderHandshake(HandshakeSettings settings, IRandomSource random) : IHandshake
 {
-    /// <summary>Waits for message 1.</summary>
+    /// <summary>Returns the first step, which starts the deadline and waits for message 1.</summary>
     public HandshakeStep Start() =>
         new(new HandshakeState.AwaitingMsg1(), new HandshakeEffect.ArmDeadline(HandshakeLimits.Deadline));
 
@@ -19,7 +19,7 @@ namespace Hhs.Protocols.Handshake;
         (HandshakeState.AwaitingMsg3 s, HandshakeInput.FrameArrived f) => OnMsg3(s, f.Bytes),
         (HandshakeState.AwaitingMsg1, HandshakeInput.DeadlinePassed) => HandshakeStep.Close(RejectCode.TimedOut, "no message 1"),
         (HandshakeState.AwaitingMsg3, HandshakeInput.DeadlinePassed) => HandshakeStep.Close(RejectCode.TimedOut, "no message 3"),
-        (HandshakeState.Closed or HandshakeState.Established, HandshakeInput.DeadlinePassed) => new(state),   // a late timer is harmless
+        (HandshakeState.Closed or HandshakeState.Established, HandshakeInput.DeadlinePassed) => new(state),   // Ignore a late timer.
         (HandshakeState.Closed, _) => new(state),
         _ => HandshakeStep.Close(RejectCode.UnexpectedMessage, $"in {state.GetType().Name}"),
     };
@@ -65,7 +65,7 @@ namespace Hhs.Protocols.Handshake;
             new HandshakeEffect.Establish(new(initiator, agreement.Kind), keys.ForResponder, TimeSpan.Zero));
     }
 
-    // The first of the initiator's names that we know; what is unknown, or no name at all, is skipped as the original does.
+    // Returns the first offered key agreement that this node supports, or null. As in the TypeScript version, unknown names and non-strings are skipped.
     private KeyAgreement? FirstShared(Literal.Array names, out bool onlyNames)
     {
         KeyAgreement? first = null;

@@ -2,17 +2,17 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>Somebody who has proved, in this connection's handshake, to hold a key. Only a handshake makes one.</summary>
+/// <summary>An authenticated peer, which has proved in this connection's handshake that it owns a key. Only a handshake creates one.</summary>
 [EditorBrowsable(Never)] public sealed class VerifiedPeer
 {
     internal VerifiedPeer(PublicKey key, PeerKind kind) => (Key, Kind) = (key, kind);
 
-    /// <summary>The key that was proved.</summary>
+    /// <summary>The public key of the peer.</summary>
     public PublicKey Key { get; }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The id of the peer's public key.</summary>
     public KeyId KeyId => Key.KeyId;
 
-    /// <summary>What the key agreement shows about the peer's software.</summary>
+    /// <summary>The kind of software that the peer runs, judging by the chosen key agreement.</summary>
     public PeerKind Kind { get; }
 }

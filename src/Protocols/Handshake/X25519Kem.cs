@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Handshake;
 
-/// <summary>X25519 with HKDF-SHA256, the classical mechanism of the original.</summary>
+/// <summary>X25519 with HKDF-SHA256, the classical (not post-quantum) KEM of the TypeScript version.</summary>
 /// <remarks>
 /// The ciphertext is the sender's ephemeral public key; secret = HKDF(ikm = DH, salt = ephemeral || recipient key, info =
 /// "hhs3-dhkem-x25519", 32). An all-zero DH result is refused. Source: docs/protocol/handshake.md#key-agreement.

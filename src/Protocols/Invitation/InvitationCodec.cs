@@ -7,40 +7,40 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Invitation;
 
-/// <summary>An invitation as bytes, which <see cref="InvitationUri"/> and <see cref="InvitationWords"/> spell.</summary>
+/// <summary>The binary format of an invitation. <see cref="InvitationUri"/> and <see cref="InvitationWords"/> turn these bytes into text.</summary>
 /// <remarks>
-/// Shape, version 1: version (1 byte), object id (32), type name (length, ASCII), peers (count; each key id and count of endpoints),
-/// trackers (count; each 0, or 1 and a key id, then an endpoint), zeros up to a length that three divides, checksum (4). An endpoint is
-/// scheme (1), host (0 and four bytes of IPv4, or length and ASCII), port (2, big-endian), path (length, ASCII).
-/// The checksum, the first bytes of the SHA-256 of <c>hhs invitation:</c> and all before it, is the same in every version, so that a
-/// mistyped invitation is not taken for one of another version. It finds mistakes; it proves nothing.
-/// Version 2 has the 32 secret bytes of a link behind the object id: releases that do not know it say that a newer one does.
-/// One invitation has one spelling. Errors: every fault of the bytes is a <see cref="Reject"/>.
+/// <para>Version 1: version (1 byte), object id (32), type name (length, ASCII), peers (count; each key id and count of endpoints),
+/// trackers (count; each 0, or 1 and a key id, then an endpoint), zero padding to make the total a multiple of three, checksum (4).
+/// An endpoint is scheme (1), host (0 and four bytes of IPv4, or length and ASCII), port (2, big-endian), path (length, ASCII).</para>
+/// <para>Version 2 adds the 32 secret bytes of an access link after the object id. Older releases report that it needs a newer release.</para>
+/// <para>The checksum is the start of the SHA-256 of <c>hhs invitation:</c> and all preceding bytes. It detects typing errors, not forgery.
+/// Every version computes it in the same way, so that a mistyped invitation is not mistaken for an unknown version.</para>
+/// <para>Each invitation has exactly one encoding. Invalid bytes are reported as a <see cref="Reject"/>.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public static class InvitationCodec
 {
-    /// <summary>Longest invitation, in bytes: still a QR code that a telephone reads.</summary>
+    /// <summary>The maximum size of an invitation, in bytes. A phone can still scan a QR code of this size.</summary>
     public const int BytesMax = 1023;
 
-    /// <summary>Shortest invitation, in bytes.</summary>
+    /// <summary>The minimum size of an invitation, in bytes.</summary>
     public const int BytesMin = 42;
 
-    /// <summary>Most peers, and most trackers.</summary>
+    /// <summary>The maximum number of peers in an invitation, and also the maximum number of trackers.</summary>
     public const int PeersMax = 8;
 
-    /// <summary>Most endpoints of one peer.</summary>
+    /// <summary>The maximum number of endpoints of one peer.</summary>
     public const int EndpointsMax = 4;
 
-    /// <summary>Longest name of a type, in characters.</summary>
+    /// <summary>The maximum length of the type name, in characters.</summary>
     public const int TypeNameCharsMax = 64;
 
-    /// <summary>The version of an invitation without a link.</summary>
+    /// <summary>The format version of an invitation without an access link.</summary>
     public const byte Version = 1;
 
-    /// <summary>The version of one with a link into a private object.</summary>
+    /// <summary>The format version of an invitation with a link that gives access to a private object.</summary>
     public const byte VersionWithLink = 2;
 
-    /// <summary>Writes it; false when it has more than an invitation can hold.</summary>
+    /// <summary>Encodes an invitation. Returns false if the invitation exceeds a limit of the format.</summary>
     public static bool TryWrite(ObjectInvitation invitation, out byte[] bytes, out Reject why)
     {
         bytes = [];
@@ -80,7 +80,7 @@ namespace Hhs.Protocols.Invitation;
         return true;
     }
 
-    /// <summary>Reads it; false and the reason when the bytes are no invitation that we know.</summary>
+    /// <summary>Decodes an invitation. Returns false and the reason if the bytes are invalid or have an unknown version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ObjectInvitation? invitation, out Reject why)
     {
         invitation = null;
@@ -96,7 +96,7 @@ namespace Hhs.Protocols.Invitation;
         {
             var reader = new InvitationReader(bytes[1..^ChecksumBytes]);
             var read = reader.Read(hasLink: bytes[0] == VersionWithLink);
-            // What we would write otherwise has another spelling: that is left to nobody.
+            // Accept only the canonical encoding: writing the invitation again must give the same bytes.
             if (read is not null && TryWrite(read, out byte[] again, out _) && again.AsSpan().SequenceEqual(bytes)) invitation = read;
             else why = new(RejectCode.Malformed, "the invitation has contents that are not valid in its version");
         }

@@ -5,12 +5,12 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Invitation;
 
-/// <summary>Parser of an invitation's body, behind the version; every read says null past the end.</summary>
+/// <summary>Parser of the bytes between an invitation's version and its checksum. Its methods return null if the data ends too early.</summary>
 internal ref struct InvitationReader(ReadOnlySpan<byte> rest)
 {
     private ReadOnlySpan<byte> _rest = rest;
 
-    /// <summary>The invitation; null when the bytes are none. That it would be written the same is for the caller to check.</summary>
+    /// <summary>Parses the invitation, or returns null if the bytes are invalid. The caller must check that the encoding is canonical.</summary>
     public ObjectInvitation? Read(bool hasLink)
     {
         if (Hash() is not { } id) return null;
@@ -81,7 +81,7 @@ internal ref struct InvitationReader(ReadOnlySpan<byte> rest)
 
     private byte? Byte() => Take(1) is [var value] ? value : null;
 
-    // Nothing when there is less: the caller looks at the length.
+    // Returns an empty span if too few bytes remain, so the caller must check the length.
     private ReadOnlySpan<byte> Take(int count)
     {
         if (_rest.Length < count)

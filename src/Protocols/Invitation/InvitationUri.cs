@@ -3,21 +3,22 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Invitation;
 
-/// <summary>An invitation as a link: <c>hhs:</c> and its bytes in URL-safe Base64 (RFC 4648 section 5), without padding.</summary>
+/// <summary>The URI form of an invitation: <c>hhs:</c> followed by its bytes in URL-safe Base64 (RFC 4648 section 5), without padding.</summary>
 [EditorBrowsable(Never)] public static class InvitationUri
 {
-    /// <summary>What every link begins with.</summary>
+    /// <summary>The prefix of every invitation URI.</summary>
     public const string Prefix = "hhs:";
 
-    /// <summary>The link of an invitation's bytes.</summary>
+    /// <summary>Returns the URI for the bytes of an invitation.</summary>
     public static string Write(ReadOnlySpan<byte> bytes) => Prefix + Base64Url.EncodeToString(bytes);
 
-    /// <summary>Whether the text is meant as a link, and not as words or an id.</summary>
+    /// <summary>Returns true if the text starts like an invitation URI, as opposed to invitation words or an object id.</summary>
     public static bool LooksLike(string text) => Plain(text).StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Reads a link; false and the reason when it is none. Whether the bytes are an invitation is <see cref="InvitationCodec"/>'s to say.</summary>
+    /// <summary>Decodes an invitation URI into bytes. Returns false and the reason if the URI is malformed.</summary>
     /// <remarks>
-    /// Line breaks, <c>&gt;</c>, brackets, quotes and full stops are passed over: mail programs and people put them into a link and around it.
+    /// Line breaks, <c>&gt;</c>, brackets, quotes and full stops are ignored, because mail programs and people add them to links.
+    /// Use <see cref="InvitationCodec"/> to check that the bytes are a valid invitation.
     /// </remarks>
     public static bool TryRead(string text, out byte[] bytes, out Reject why)
     {
@@ -40,9 +41,9 @@ namespace Hhs.Protocols.Invitation;
 
     private static int Strange(ReadOnlySpan<char> text) => text.IndexOfAnyExcept("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_");
 
-    /// <summary>What mail programs and people put into an invitation and around it; no invitation has any of it.</summary>
+    /// <summary>The characters to ignore, because mail programs and people add them in and around an invitation. No invitation contains them.</summary>
     internal static readonly char[] Around = [.. " \t\r\n<>()[]\"'.,;=", '\u00a0', '\u00ad', '\u200b', '\ufeff', '\u201c', '\u201d', '\u201e'];
 
-    // Three bytes are four characters; the length of an invitation is divided by three.
+    // Three bytes take four characters, and the size of an invitation is a multiple of three.
     private const int CharsMax = InvitationCodec.BytesMax / 3 * 4;
 }

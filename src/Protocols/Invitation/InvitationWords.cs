@@ -2,19 +2,19 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Invitation;
 
-/// <summary>An invitation as words that can be read aloud and typed: two for three bytes.</summary>
+/// <summary>The word form of an invitation, which can be read aloud and typed. Two words encode three bytes.</summary>
 /// <remarks>
-/// A word is two syllables, a syllable one of 16 consonants and one of 4 vowels, so that each of the 4096 words is 12 bits: the first
-/// syllable is the upper six, in a syllable the consonant the upper four. No list is needed, and no word means anything in particular.
-/// Letters that are easily taken for others in speech or script (c, p, q, x, z; e) are not used. Case does not matter.
-/// The first words hold the version and the beginning of the object's id: enough to compare two invitations, not enough to join.
+/// A word has two syllables, and a syllable has one of 16 consonants and one of 4 vowels. So each of the 4096 words encodes 12 bits.
+/// The first syllable holds the upper six bits, and the consonant holds the upper four bits of a syllable. No word list is needed.
+/// Letters that are easily confused in speech or writing (c, p, q, x, z and e) are not used. Case does not matter.
+/// The first words encode the version and the start of the object's id. They suffice to compare two invitations, but not to join.
 /// </remarks>
 [EditorBrowsable(Never)] public static class InvitationWords
 {
-    /// <summary>How many words are shown for comparing: 40 bits of the object's id.</summary>
+    /// <summary>The number of words shown for comparing two invitations. They contain 40 bits of the object's id.</summary>
     public const int HintWords = 4;
 
-    /// <summary>The words of an invitation's bytes, whose number three divides.</summary>
+    /// <summary>Encodes the bytes of an invitation as words. The number of bytes must be a multiple of three.</summary>
     public static IReadOnlyList<string> Write(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length % 3 != 0) throw new ArgumentException("three bytes are two words", nameof(bytes));
@@ -27,16 +27,16 @@ namespace Hhs.Protocols.Invitation;
         return words;
     }
 
-    /// <summary>Whether the text is made of what could be our words, and not a link or an id.</summary>
+    /// <summary>Returns true if the text starts with an invitation word, as opposed to a URI or an object id.</summary>
     public static bool LooksLike(string text) => Split(text) is { Length: > 0 } words && TryNumber(words[0], out _);
 
-    /// <summary>Whether a text is one of the 4096 words.</summary>
+    /// <summary>Returns true if the text is one of the 4096 words.</summary>
     internal static bool IsWord(string word) => TryNumber(word, out _);
 
-    /// <summary>Reads words; false and the reason, by the place of the word, when one is none of ours.</summary>
+    /// <summary>Decodes invitation words into bytes. Returns false and the reason, such as the position of a mistyped word, if the text is invalid.</summary>
     public static bool TryRead(string text, out byte[] bytes, out Reject why) => TryRead(text, InvitationCodec.BytesMin / 3 * 2, out bytes, out why);
 
-    /// <summary>The same of something else that is spelled so.</summary>
+    /// <summary>Decodes other data that uses the same word encoding but has a different minimum number of words.</summary>
     internal static bool TryRead(string text, int wordsMin, out byte[] bytes, out Reject why)
     {
         bytes = [];

@@ -2,28 +2,28 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Protocols.Invitation;
 
-/// <summary>An address in an invitation, such as <c>wss://node.example:443/hhs</c>: one spelling for one address.</summary>
-/// <remarks>Shape: scheme <c>ws</c>, <c>wss</c> or <c>tcp</c>, a host, a port above zero, at most a path and query; printable ASCII.</remarks>
+/// <summary>An address in an invitation, in canonical form, such as <c>wss://node.example:443/hhs</c>.</summary>
+/// <remarks>It is printable ASCII: the scheme <c>ws</c>, <c>wss</c> or <c>tcp</c>, a host, a port above zero, and an optional path and query.</remarks>
 [EditorBrowsable(Never)] public sealed record InvitedEndpoint
 {
     private InvitedEndpoint(string scheme, string host, int port, string path) => (Scheme, Host, Port, Path) = (scheme, host, port, path);
 
-    /// <summary>One of <see cref="Schemes"/>.</summary>
+    /// <summary>The scheme, which is one of <see cref="Schemes"/>.</summary>
     public string Scheme { get; }
 
     /// <summary>An IPv4 address, an IPv6 address in brackets, or a name in lower case.</summary>
     public string Host { get; }
 
-    /// <summary>1 to 65535.</summary>
+    /// <summary>The port, from 1 to 65535.</summary>
     public int Port { get; }
 
-    /// <summary>Path and query, from its slash on; empty for none.</summary>
+    /// <summary>The path and query, including the leading slash. Empty if the address has neither.</summary>
     public string Path { get; }
 
-    /// <summary>The schemes that an invitation can name; their places are what is written.</summary>
+    /// <summary>The schemes that an invitation supports. The binary format stores a scheme's index in this list.</summary>
     public static IReadOnlyList<string> Schemes { get; } = ["ws", "wss", "tcp"];
 
-    /// <summary>Reads an address; false and a sentence when it is none that can stand in an invitation.</summary>
+    /// <summary>Parses an address. Returns false and an error message if an invitation cannot contain the address.</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out InvitedEndpoint? endpoint, out string why)
     {
         endpoint = null;
@@ -44,7 +44,7 @@ namespace Hhs.Protocols.Invitation;
         return endpoint is not null;
     }
 
-    /// <summary>The host in ASCII; null for one that .NET takes into an address, and then has no ASCII for.</summary>
+    /// <summary>Returns the host in ASCII, or null if <see cref="Uri"/> has accepted a host that it cannot convert to ASCII.</summary>
     internal static string? HostOf(Uri uri)
     {
         try
@@ -57,15 +57,15 @@ namespace Hhs.Protocols.Invitation;
         }
     }
 
-    /// <summary>The address as it is dialled.</summary>
+    /// <summary>Returns the address as a URI to dial.</summary>
     public Uri ToUri() => new(ToString());
 
     /// <inheritdoc/>
     public override string ToString() => $"{Scheme}://{Host}:{Port}{Path}";
 
-    /// <summary>Longest host, in characters.</summary>
+    /// <summary>The maximum length of the host, in characters.</summary>
     public const int HostCharsMax = 253;
 
-    /// <summary>Longest path with its query, in characters.</summary>
+    /// <summary>The maximum length of the path and query together, in characters.</summary>
     public const int PathCharsMax = 128;
 }

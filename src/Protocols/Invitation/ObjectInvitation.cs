@@ -3,31 +3,33 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Invitation;
 
-/// <summary>Invitation to an object: its id, and whom to ask for it.</summary>
+/// <summary>An invitation to an object: the object's id, and the peers and trackers through which to fetch the object.</summary>
 /// <remarks>
-/// Spelled by <see cref="InvitationCodec"/> as bytes, and these by <see cref="InvitationUri"/> as a link and by <see cref="InvitationWords"/> as words.
-/// Whoever holds it can fetch the object: it is to be handed over like the object itself. The key ids and the object's id cannot be
-/// forged along the way without being another invitation; whether the inviter means well, they cannot say.
+/// <see cref="InvitationCodec"/> encodes it as bytes, which <see cref="InvitationUri"/> turns into a URI and <see cref="InvitationWords"/> into words.
+/// Anyone with the invitation can fetch the object, so protect the invitation like the object itself.
+/// Changing a key id or the object's id yields a different invitation. The ids do not show whether the inviter is trustworthy.
 /// </remarks>
-/// <param name="Object">The id, in full: what is fetched is checked against it.</param>
-/// <param name="TypeName">The object's type for the eye, such as <c>hhs/text_v1</c>; empty when it is not said. Not to be trusted.</param>
-/// <param name="Peers">Who has it, in the order in which to ask.</param>
-/// <param name="Trackers">Who knows where such peers are.</param>
+/// <param name="Object">The full id of the object. Fetched data is verified against it.</param>
+/// <param name="TypeName">The object's type, such as <c>hhs/text_v1</c>, or empty. It is not verified, so use it only for display.</param>
+/// <param name="Peers">The peers that have the object, in the order in which to ask them.</param>
+/// <param name="Trackers">The trackers that know the addresses of such peers.</param>
 [EditorBrowsable(Never)]
 public sealed record ObjectInvitation(ContentHash Object, string TypeName, IReadOnlyList<InvitedPeer> Peers, IReadOnlyList<InvitedTracker> Trackers)
 {
-    /// <summary>Key of a link that lets its holder into a private object; null where there is none. Source: docs/protocol/private.md.</summary>
+    /// <summary>
+    /// The secret key that gives its holder access to a private object, or null if the invitation has none. Source: docs/protocol/private.md.
+    /// </summary>
     public SecretKey? Link { get; init; }
 }
 
-/// <summary>A peer that has the object.</summary>
-/// <param name="KeyId">The key id that it must prove.</param>
-/// <param name="Endpoints">Where it can be dialled; empty when a tracker must say that.</param>
+/// <summary>A peer that, according to an invitation, has the object.</summary>
+/// <param name="KeyId">The key id that the peer must prove in the handshake.</param>
+/// <param name="Endpoints">The peer's addresses. Empty if they must be looked up at a tracker.</param>
 [EditorBrowsable(Never)] public sealed record InvitedPeer(ContentHash KeyId, IReadOnlyList<InvitedEndpoint> Endpoints);
 
-/// <summary>A tracker.</summary>
-/// <param name="KeyId">The key id that it must prove; null where whoever answers will do.</param>
-/// <param name="Endpoint">Where it is.</param>
+/// <summary>A tracker named in an invitation.</summary>
+/// <param name="KeyId">The key id that the tracker must prove in the handshake, or null to accept any key.</param>
+/// <param name="Endpoint">The tracker's address.</param>
 [EditorBrowsable(Never)] public sealed record InvitedTracker(ContentHash? KeyId, InvitedEndpoint Endpoint)
 {
     /// <inheritdoc/>

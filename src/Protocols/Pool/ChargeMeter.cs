@@ -1,19 +1,19 @@
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Leaky bucket of a peer's charges: forgiven as time passes.</summary>
-/// <param name="max">Charges at which it is enough.</param>
-/// <param name="forgivenPerMinute">Points forgiven a minute, one by one.</param>
+/// <summary>Leaky bucket that counts a peer's penalty points. The points expire over time.</summary>
+/// <param name="max">The number of points at which the limit is reached.</param>
+/// <param name="forgivenPerMinute">The number of points that expire per minute, at even intervals.</param>
 [EditorBrowsable(Never)] public sealed class ChargeMeter(int max, int forgivenPerMinute)
 {
     private readonly TimeSpan _each = TimeSpan.FromMinutes(1) / forgivenPerMinute;
     private TimeSpan _last;
 
-    /// <summary>Charges at present.</summary>
+    /// <summary>The number of penalty points as of the last call to <see cref="Charge"/>.</summary>
     public int Points { get; private set; }
 
-    /// <summary>Adds up; true when it is enough.</summary>
-    /// <param name="points">How much.</param>
-    /// <param name="now">Time since any fixed start.</param>
+    /// <summary>Adds penalty points. Returns true if the total has reached the limit.</summary>
+    /// <param name="points">The points to add.</param>
+    /// <param name="now">The current time, measured from any fixed start.</param>
     public bool Charge(int points, TimeSpan now)
     {
         if (Points == 0) _last = now;

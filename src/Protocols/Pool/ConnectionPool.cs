@@ -3,76 +3,77 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Pool;
 
-/// <summary>An authenticated connection, as the pool sees it.</summary>
-/// <param name="Peer">The connection.</param>
-/// <param name="KeyId">Who is at its other end, proved by the handshake.</param>
-/// <param name="Instance">The node at its other end; null for the original, which does not say.</param>
-/// <param name="Dialled">The address that we dialled; null when it came in.</param>
-/// <param name="At">When it was opened.</param>
+/// <summary>An authenticated connection in a <see cref="ConnectionPool"/>.</summary>
+/// <param name="Peer">The id of the connection.</param>
+/// <param name="KeyId">The key id that the peer proved in the handshake.</param>
+/// <param name="Instance">The instance id of the remote node. Null for the TypeScript version, which sends none.</param>
+/// <param name="Dialled">The address that this node dialled, or null for an inbound connection.</param>
+/// <param name="At">The time at which the connection was opened.</param>
 [EditorBrowsable(Never)] public sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? Instance, string? Dialled, TimeSpan At)
 {
-    /// <summary>Whether a relay passes on what is said, and both ends would rather do without it.</summary>
+    /// <summary>Whether the connection runs through a blind relay. Both ends prefer a direct connection.</summary>
     internal bool IsThroughDoor { get; init; }
 }
 
-/// <summary>Decision about a new connection.</summary>
+/// <summary>The decision of a <see cref="ConnectionPool"/> about a new connection.</summary>
 [EditorBrowsable(Never)] public abstract record PoolVerdict
 {
-    private PoolVerdict() { }   // closed: a verdict is one of those below
+    private PoolVerdict() { }   // The private constructor limits the verdicts to the nested types.
 
-    /// <summary>It is kept; <paramref name="Replaces"/>, if any, is to be closed, and what was wanted of it to be asked here.</summary>
+    /// <summary>The new connection is accepted. If <paramref name="Replaces"/> is set, close that connection and request its topics on the new one.</summary>
     public sealed record Kept(PeerId? Replaces) : PoolVerdict;
 
-    /// <summary>It is to be closed: <paramref name="Instead"/> serves both ways.</summary>
+    /// <summary>Close the new connection, and use the existing connection <paramref name="Instead"/> in both directions.</summary>
     public sealed record Duplicate(PeerId Instead) : PoolVerdict;
 
-    /// <summary>It is to be closed.</summary>
+    /// <summary>Close the new connection for the given reason.</summary>
     public sealed record Refused(Reject Why) : PoolVerdict;
 }
 
-/// <summary>The authenticated connections of a node: one to each node at the other end, whoever dialled.</summary>
+/// <summary>Pool of a node's authenticated connections. It keeps one connection per remote node, regardless of which side dialled.</summary>
 /// <remarks>
-/// Two that dial each other at the same time have two connections for a moment. Both sides then keep the one that the lesser
-/// of (key id, instance) dialled. A connection that comes long after the other is no accident: whoever dialled it had
-/// lost the other, so the newer is kept. Where one side dialled both, that side decides and the other waits for it.
-/// A direct connection replaces one through a door, and never the reverse.
-/// Age cannot decide between two that were dialled at once: the two ends see them in different orders.
+/// <para>Two nodes that dial each other at the same time briefly have two connections. Both keep the connection dialled by the node with
+/// the smaller (key id, instance). Age cannot decide this case, because the two ends may see the connections in different orders.</para>
+/// <para>A connection that arrives much later wins, because the side that dialled it must have lost the older connection.
+/// If one side dialled both connections, that side decides and the other side waits.
+/// A direct connection replaces a connection through a blind relay, but never the reverse.</para>
 /// </remarks>
-/// <param name="self">Our own key id.</param>
-/// <param name="instance">Our own instance.</param>
-/// <param name="perKeyMax">Connections a key id may have: devices that share a key.</param>
+/// <param name="self">The key id of this node.</param>
+/// <param name="instance">The instance id of this node.</param>
+/// <param name="perKeyMax">The maximum number of connections per key id. Several devices may share a key.</param>
 [EditorBrowsable(Never)] public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKeyMax)
 {
     private readonly Dictionary<PeerId, PooledConnection> _connections = [];
     private readonly Dictionary<KeyId, List<PooledConnection>> _byKey = [];
     private readonly HashSet<KeyId> _blocked = [];
 
-    /// <summary>The connections.</summary>
+    /// <summary>All connections in the pool.</summary>
     public IReadOnlyCollection<PooledConnection> Connections => _connections.Values;
 
-    /// <summary>Key ids that are not talked to.</summary>
+    /// <summary>The key ids whose connections are refused.</summary>
     public IReadOnlySet<KeyId> Blocked => _blocked;
 
-    /// <summary>The connections to a key id, oldest first.</summary>
+    /// <summary>Returns the connections to a key id, oldest first.</summary>
     public IReadOnlyList<PooledConnection> Of(KeyId key) => _byKey.TryGetValue(key, out var all) ? all : [];
 
-    /// <summary>Talks to the key id no more; answers the connections to be closed.</summary>
+    /// <summary>Blocks a key id. Returns its existing connections, which the caller must close.</summary>
     public IReadOnlyList<PooledConnection> Block(KeyId key)
     {
         _blocked.Add(key);
         return [.. Of(key)];
     }
 
-    /// <summary>Talks to the key id again.</summary>
+    /// <summary>Accepts connections of a blocked key id again.</summary>
     public void Unblock(KeyId key) => _blocked.Remove(key);
 
-    /// <summary>Judges a new connection, and takes it in if it is kept.</summary>
+    /// <summary>Decides whether to keep a new connection, and adds it to the pool if so.</summary>
     public PoolVerdict Admit(PooledConnection made)
     {
         if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(BlockedHere);
         if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(Itself);
         var others = Of(made.KeyId);
-        // One that we dialled comes first. Else a second dial of ours would replace one that came in, and nobody would close either.
+        // Compare with an outbound connection first. Otherwise a second outbound connection could replace an inbound one, and neither side
+        // would close the remaining duplicate.
         if (others.Where(other => IsSame(other, made)).OrderBy(other => other.Dialled is null).FirstOrDefault() is { } same)
         {
             if (!PrefersNew(same, made)) return new PoolVerdict.Duplicate(same.Peer);
@@ -86,10 +87,10 @@ namespace Hhs.Protocols.Pool;
         return new PoolVerdict.Kept(null);
     }
 
-    /// <summary>Whether the other end is this very node. Another device may have the same key.</summary>
+    /// <summary>Returns true if the remote end is this running node. The key alone is not enough, because another device may share it.</summary>
     internal bool IsSelf(KeyId key, NodeInstance? node) => key == self && node == instance;
 
-    /// <summary>A connection is over.</summary>
+    /// <summary>Removes a closed connection from the pool.</summary>
     public void Remove(PeerId peer)
     {
         if (!_connections.Remove(peer, out var gone)) return;
@@ -105,8 +106,8 @@ namespace Hhs.Protocols.Pool;
         else _byKey.Add(made.KeyId, [made]);
     }
 
-    // Originals do not name themselves: only what we dialled at one address twice is known to be the same node. Two that came
-    // in from the same node are that node's to sort out.
+    // Returns true if two connections are duplicates that this node must resolve. The TypeScript version sends no instance id,
+    // so its connections match only if both were dialled at the same address. The remote node resolves two inbound connections itself.
     private static bool IsSame(PooledConnection one, PooledConnection other)
     {
         bool hasOriginal = one.Instance is null || other.Instance is null;
@@ -118,7 +119,7 @@ namespace Hhs.Protocols.Pool;
     private bool PrefersNew(PooledConnection old, PooledConnection made)
     {
         if (old.IsThroughDoor != made.IsThroughDoor) return old.IsThroughDoor;
-        if (old.Dialled is not null && made.Dialled is not null) return false;   // both ours: the first will do
+        if (old.Dialled is not null && made.Dialled is not null) return false;   // This node dialled both, so keep the first.
         if (made.At - old.At >= SimultaneousWithin) return true;
         bool weAreLesser = Compare(self, instance, made.KeyId, made.Instance!.Value) < 0;
         bool isOurs = made.Dialled is not null;
@@ -135,6 +136,6 @@ namespace Hhs.Protocols.Pool;
 
     internal static readonly Reject Itself = new(RejectCode.Declined, "this is the node itself");
 
-    /// <summary>Two connections made within this time are taken for dials that crossed.</summary>
+    /// <summary>Two connections opened within this interval count as both sides dialling each other at the same time.</summary>
     public static readonly TimeSpan SimultaneousWithin = TimeSpan.FromSeconds(10);
 }

@@ -3,35 +3,35 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Effects of a <see cref="Dialler"/>.</summary>
+/// <summary>An action that a <see cref="Dialler"/> asks its driver to perform.</summary>
 internal abstract record DialEffect
 {
-    private DialEffect() { }   // closed: a driver must know them all
+    private DialEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>The session is kept, and may go on.</summary>
+    /// <summary>The session is accepted. Let it continue.</summary>
     public sealed record Admit(PeerId Session) : DialEffect;
 
-    /// <summary>Answer with <see cref="Dialler.TimerFired"/> after the time given; replaces the timer armed before.</summary>
+    /// <summary>Call <see cref="Dialler.TimerFired"/> after the given time. This replaces any earlier timer.</summary>
     public sealed record ArmTimer(TimeSpan After) : DialEffect;
 
-    /// <summary>Close the session, and answer with <see cref="Dialler.Ended"/>.</summary>
+    /// <summary>Close the session, and then call <see cref="Dialler.Ended"/>.</summary>
     public sealed record Close(PeerId Session, Reject Why) : DialEffect;
 
-    /// <summary>Connect, and answer with <see cref="Dialler.Connected"/> or <see cref="Dialler.Failed"/>.</summary>
+    /// <summary>Connect to the destination, and then call <see cref="Dialler.Connected"/> or <see cref="Dialler.Failed"/>.</summary>
     public sealed record Dial(Destination Where) : DialEffect;
 
-    /// <summary>Ask the peer for these topics; null for all, now and later.</summary>
+    /// <summary>Ask the peer to sync these topics. Null means all topics, including future ones.</summary>
     public sealed record Offer(PeerId Session, IReadOnlyCollection<string>? Topics) : DialEffect;
 
-    /// <summary>The session may be dead: have the peer show that it is there.</summary>
+    /// <summary>Ping the peer, because the session may be dead.</summary>
     public sealed record Probe(PeerId Session) : DialEffect;
 
-    /// <summary>Discovery may try the key again at once: it was blocked, or this machine was somewhere else.</summary>
+    /// <summary>Let discovery retry the key at once, because the key was unblocked or this machine changed networks.</summary>
     public sealed record Reachable(KeyId KeyId) : DialEffect;
 
-    /// <summary>Tell people that a peer whom they have named is not connected.</summary>
+    /// <summary>Report to the user that a peer that the user configured or named is not connected.</summary>
     public sealed record Trouble(Destination Where, Reject? Why, string Detail, bool IsRefusedHere) : DialEffect;
 
-    /// <summary>Tell discovery that nothing came of a topic that it wanted there.</summary>
+    /// <summary>Notify discovery that a topic that it requested at this destination could not be synced.</summary>
     public sealed record Unreached(Destination Where, string Topic) : DialEffect;
 }

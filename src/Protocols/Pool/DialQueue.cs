@@ -1,9 +1,9 @@
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Queue that paces dials: so many under way at a time, so many begun in a second, in the order asked.</summary>
-/// <typeparam name="T">What is dialled; each is in the queue once.</typeparam>
-/// <param name="atOnceMax">Dials under way at a time.</param>
-/// <param name="perSecondMax">Dials begun in any second.</param>
+/// <summary>First-in, first-out queue that limits the number of concurrent dials and the number of dials started per second.</summary>
+/// <typeparam name="T">The type of a dial's target. Each target is in the queue at most once.</typeparam>
+/// <param name="atOnceMax">The maximum number of concurrent dials.</param>
+/// <param name="perSecondMax">The maximum number of dials started in any second.</param>
 [EditorBrowsable(Never)] public sealed class DialQueue<T>(int atOnceMax, int perSecondMax) where T : notnull
 {
     private readonly LinkedList<T> _waiting = new();
@@ -11,16 +11,16 @@ namespace Hhs.Protocols.Pool;
     private readonly Queue<TimeSpan> _begun = new();
     private int _underWay;
 
-    /// <summary>Dials that wait.</summary>
+    /// <summary>The number of queued dials.</summary>
     public int Waiting => _nodes.Count;
 
-    /// <summary>Puts a dial at the end; one that waits already keeps its place.</summary>
+    /// <summary>Adds a dial to the end of the queue. A target that is already queued keeps its position.</summary>
     public void Add(T target)
     {
         if (!_nodes.ContainsKey(target)) _nodes.Add(target, _waiting.AddLast(target));
     }
 
-    /// <summary>Takes a dial out before its turn; false when it does not wait.</summary>
+    /// <summary>Removes a dial that has not started. Returns false if the target is not queued.</summary>
     public bool Remove(T target)
     {
         if (!_nodes.Remove(target, out var node)) return false;
@@ -28,10 +28,10 @@ namespace Hhs.Protocols.Pool;
         return true;
     }
 
-    /// <summary>A dial taken is over, whatever came of it.</summary>
+    /// <summary>Records that a dial from <see cref="TryTake"/> has ended, successfully or not.</summary>
     public void Done() => _underWay--;
 
-    /// <summary>The next dial to begin now; false when none waits or the pace forbids it.</summary>
+    /// <summary>Takes the next dial to start. Returns false if the queue is empty or a limit is reached.</summary>
     public bool TryTake(TimeSpan now, out T target)
     {
         Forget(now);
@@ -44,7 +44,9 @@ namespace Hhs.Protocols.Pool;
         return true;
     }
 
-    /// <summary>When to try again although no dial ends: null when nothing waits for the time alone.</summary>
+    /// <summary>
+    /// Returns the earliest time at which the next dial may start. Returns null if the queue is empty, or if a running dial must end first.
+    /// </summary>
     public TimeSpan? NextAt(TimeSpan now)
     {
         Forget(now);

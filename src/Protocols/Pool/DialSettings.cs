@@ -1,14 +1,18 @@
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Bounds and paces of a <see cref="Dialler"/>. Those of <c>hhs.mesh</c> have the same names and meanings.</summary>
+/// <summary>Limits and back-off times of a <see cref="Dialler"/>. The settings in <c>hhs.mesh</c> have the same names and meanings.</summary>
 internal sealed record DialSettings(TimeSpan RedialMin, TimeSpan RedialMax, int DialsMax, int DialsPerSecondMax, int SessionsPerKeyMax)
 {
-    /// <summary>Dials at a time of addresses that are only wanted; a further one fails at once. Null where they wait for their turn.</summary>
+    /// <summary>
+    /// The maximum number of concurrent one-time dials, such as those for discovery. Further dials fail at once. Null means that they are queued.
+    /// </summary>
     public int? WantedDialsMax { get; init; }
 
-    /// <summary>Whether an address that has failed is left alone while its key is connected. Else it may lead to a second device.</summary>
+    /// <summary>
+    /// Whether to skip redialling a failed address while its key is connected. If false, the redial can find a second device with that key.
+    /// </summary>
     public bool SparesFailedAddresses { get; init; }
 
-    /// <summary>The same for a page. There a dead address takes 15 seconds, and the browser holds up other connections for it.</summary>
+    /// <summary>Returns these settings adjusted for a web page. In a browser, a dead address takes 15 seconds to fail and delays other connections.</summary>
     public DialSettings ForPage() => this with { DialsMax = 64, WantedDialsMax = 16, SparesFailedAddresses = true };
 }

@@ -2,7 +2,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Address to dial, and the key that has to answer there.</summary>
+/// <summary>An address to dial, and the key id that the peer at that address must prove.</summary>
 internal readonly record struct Destination(KeyId KeyId, Uri Endpoint);
 
 /// <summary>State of one address that is dialled or connected. Only the <see cref="Dialler"/> changes it.</summary>
@@ -10,44 +10,44 @@ internal sealed class DialTarget(Destination where)
 {
     public Destination Where => where;
 
-    /// <summary>Whether to stay connected and to offer every topic.</summary>
+    /// <summary>Whether the target is persistent: the dialler stays connected to it and offers it every topic.</summary>
     public bool IsKept { get; set; }
 
-    /// <summary>Whether people are told when it cannot be reached.</summary>
+    /// <summary>Whether a failure to reach the target is reported to the user.</summary>
     public bool IsNamed { get; set; }
 
-    /// <summary>Topics that discovery wants of it.</summary>
+    /// <summary>The topics that discovery has requested from this target.</summary>
     public HashSet<string> Topics { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Whether it waits for its turn, or is being dialled.</summary>
+    /// <summary>Whether a dial to this target is queued or in progress.</summary>
     public bool IsDialling { get; set; }
 
-    /// <summary>The session that serves it, whichever side has dialled.</summary>
+    /// <summary>The session with this target, regardless of which side dialled. Null if there is none.</summary>
     public PeerId? Session { get; set; }
 
     public bool IsUnderWay => IsDialling || Session is not null;
 
-    /// <summary>Whether a wake-up came during its present attempt. A failure then says nothing about the new network, so no pause follows.</summary>
+    /// <summary>Whether the device woke up or changed networks during the current attempt. A failure then causes no back-off.</summary>
     public bool IsAttemptStale { get; set; }
 
-    /// <summary>End of its pause; null if it does not pause.</summary>
+    /// <summary>The time of the next dial, or null if none is scheduled.</summary>
     public TimeSpan? DueAt { get; set; }
 
-    /// <summary>End of a pause that no news shortens.</summary>
+    /// <summary>The earliest time for the next dial. Unlike the ordinary back-off, new topics do not shorten this delay.</summary>
     public TimeSpan RestsUntil { get; set; }
 
-    /// <summary>Whether it has led to this very node the last time.</summary>
+    /// <summary>Whether the last connection to this address reached this node itself.</summary>
     public bool IsOwn { get; set; }
 
-    /// <summary>Failures in a row.</summary>
+    /// <summary>The number of consecutive failures.</summary>
     public int Failures { get; set; }
 
-    /// <summary>Why the last dial or session has ended.</summary>
+    /// <summary>The reason why the last dial or session ended.</summary>
     public string? Trouble { get; set; }
 
-    /// <summary>An original hangs up when it lacks the topic that it is asked for first. These it has declined in this round.</summary>
+    /// <summary>The topics that a TypeScript peer has declined in the current round. Such a peer disconnects if it lacks the first topic requested.</summary>
     public HashSet<string> Declined { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Whether its last session has ended so.</summary>
+    /// <summary>Whether the last session ended because a TypeScript peer declined the first topic.</summary>
     public bool IsDeclined { get; set; }
 }

@@ -3,10 +3,11 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Dialler of a node or a page: whom to dial and when, which sessions stay, and what each is asked for.</summary>
+/// <summary>Connection manager of a node or page. It decides which addresses to dial and when, which sessions to keep, and which topics to offer.</summary>
 /// <remarks>
-/// A kept address is dialled again and again, with back-off. A wanted one is dialled once: discovery has pauses of its own.
-/// No clock, socket or thread in here: each method takes an input, and the effects come out of <see cref="TryTake"/>, in order.
+/// A persistent address (see <see cref="Keep"/>) is redialled with back-off. An address passed to <see cref="Want"/> is dialled only once,
+/// because discovery has its own back-off.
+/// This class uses no clock, socket or thread. Each method handles one input, and <see cref="TryTake"/> returns the resulting effects in order.
 /// Source: docs/sync.md#when-a-peer-is-dialled.
 /// </remarks>
 internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings settings, IRandomSource random)
@@ -21,7 +22,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     private TimeSpan? _timerAt, _wokenAt;
     private Reject? _offline;
 
-    /// <summary>One session: the address dialled for it, and the targets that it serves.</summary>
+    /// <summary>The state of one session: the target that was dialled for it (null if inbound), and the targets that use it.</summary>
     private sealed record Link(DialTarget? Dialled, List<DialTarget> Targets)
     {
         public KeyId? Admitted { get; set; }
@@ -29,19 +30,19 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         public bool IsClosedHere { get; set; }
     }
 
-    /// <summary>The addresses to stay connected to, in the order given.</summary>
+    /// <summary>The persistent addresses, in the order in which they were added.</summary>
     public IReadOnlyList<DialTarget> Kept => _kept;
 
     public IReadOnlySet<KeyId> Blocked => _pool.Blocked;
 
     public bool IsOnline => _offline is null;
 
-    /// <summary>Addresses and sessions that it remembers.</summary>
+    /// <summary>The total number of addresses and sessions that the dialler tracks.</summary>
     public int Count => _targets.Count + _links.Count;
 
     public bool TryTake(out DialEffect effect) => _effects.TryDequeue(out effect!);
 
-    /// <summary>Stays connected to an address from now on, and offers it every topic.</summary>
+    /// <summary>Makes an address persistent: the dialler stays connected to it and offers it every topic.</summary>
     public void Keep(Destination where, TimeSpan now)
     {
         var target = TargetAt(where);
@@ -52,7 +53,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         Serve([target], now);
     }
 
-    /// <summary>Ends what <see cref="Keep"/> began, and the session unless another kept address needs it.</summary>
+    /// <summary>Undoes <see cref="Keep"/>. Also closes the address's session, unless another persistent address uses that session.</summary>
     public void Forget(Destination where)
     {
         if (!_targets.TryGetValue(where, out var target) || !_kept.Remove(target)) return;
@@ -65,12 +66,12 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (!served.Exists(other => other.IsKept)) Close(session, Declined("the peer was removed"));
     }
 
-    /// <summary>Asks a peer for a topic: over the connections that are there, else over a new one.</summary>
-    /// <param name="where">The peer.</param>
-    /// <param name="topic">The topic.</param>
-    /// <param name="isFresh">Whether only a connection to this very address will do.</param>
-    /// <param name="isQuiet">Whether the address is hearsay, so that nobody is told when it fails.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Requests a topic from a peer over the existing connections, or dials the peer if there are none.</summary>
+    /// <param name="where">The peer's key id and address.</param>
+    /// <param name="topic">The topic to request.</param>
+    /// <param name="isFresh">True to reuse only a connection to exactly this address.</param>
+    /// <param name="isQuiet">True if a third party supplied the address, so that a failure is not reported to the user.</param>
+    /// <param name="now">The current time.</param>
     public void Want(Destination where, string topic, bool isFresh, bool isQuiet, TimeSpan now)
     {
         var there = _pool.Of(where.KeyId).Where(one => !isFresh || one.Dialled == where.Endpoint.OriginalString).ToList();
@@ -88,10 +89,12 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         Serve([target], now);
     }
 
-    /// <summary>Topics are new, or open to others: an original that has declined all may have these. The first topics end every pause.</summary>
+    /// <summary>
+    /// Redials TypeScript peers that declined earlier topics, because new topics are available. The node's first topics end the back-off of all peers.
+    /// </summary>
     public void TopicsOpened(bool areFirst, TimeSpan now) => Serve(_kept.Where(target => areFirst || target.IsDeclined), now);
 
-    /// <summary>A dial has led to a connection. Answers the target that its session is to serve; null if the connection is to be closed.</summary>
+    /// <summary>Handles a successful dial. Returns the target of the new session, or null if the caller must close the connection.</summary>
     public DialTarget? Connected(Destination where, PeerId session, TimeSpan now)
     {
         var target = EndDial(where);
@@ -106,27 +109,27 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         return isNeeded ? target : null;
     }
 
-    /// <summary>A dial has led to nothing.</summary>
+    /// <summary>Handles a failed dial.</summary>
     public void Failed(Destination where, string why, TimeSpan now)
     {
         var target = EndDial(where);
-        target.IsDeclined = false;   // it is away now, and no new topic changes that
+        target.IsDeclined = false;   // The peer is unreachable, so a new topic must not trigger a redial.
         Report(target, null, why, isRefusedHere: false);
         Pause(target, target.Failures + 1, now);
         Proceed(now);
     }
 
-    /// <summary>A session has begun on a connection that came in.</summary>
+    /// <summary>Registers a session on an inbound connection.</summary>
     public void Accepted(PeerId session) => _links.Add(session, new(null, []));
 
-    /// <summary>The other end of a session has proved its key. The session is admitted or closed.</summary>
+    /// <summary>Admits or closes a session after its peer has been authenticated.</summary>
     public void Identified(PeerId session, KeyId key, NodeInstance? node, bool isThroughDoor, TimeSpan now)
     {
         if (!_links.TryGetValue(session, out var link) || link.IsClosedHere) return;
         if (link.Dialled is { } dialled)
         {
             dialled.IsAttemptStale = false;
-            // Later the address may lead to another device with the same key.
+            // The address is retried later, because it may then lead to another device with the same key.
             dialled.IsOwn = _pool.IsSelf(key, node);
             if (dialled.IsOwn) dialled.RestsUntil = now + OwnAddressRest;
         }
@@ -139,20 +142,20 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
                 if (replaced is { } old) Replace(old, session, "a newer connection to the same node serves both ways");
                 break;
             case PoolVerdict.Duplicate(var other):
-                Add(new DialEffect.Probe(other));   // a peer that dials again may have lost it
+                Add(new DialEffect.Probe(other));   // The peer may have dialled again because it lost the existing connection.
                 Replace(session, other, "another connection to the same node serves both ways");
                 break;
             case PoolVerdict.Refused(var why): Close(session, why); break;
         }
     }
 
-    /// <summary>A session is over.</summary>
+    /// <summary>Handles the end of a session, and schedules a redial if one is needed.</summary>
     public void Ended(PeerId session, SessionEnd end, TimeSpan now)
     {
         if (!_links.Remove(session, out var link)) return;
         _pool.Remove(session);
         foreach (var target in link.Targets) Lose(target, end, link.IsClosedHere, now);
-        // It is not the peer's fault that this machine has another address now.
+        // A timeout soon after a network change is not the peer's fault, so discovery may retry the peer at once.
         bool isByMove = end.Why?.Code == RejectCode.TimedOut && now - _wokenAt < MoveLasts;
         if (isByMove && link is { Admitted: { } key, IsClosedHere: false })
         {
@@ -168,12 +171,12 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         Serve(_kept.Where(target => target.DueAt <= now), now);
     }
 
-    /// <summary>The network has changed, or the device has slept: sessions have to show that they live, and pauses begin anew.</summary>
+    /// <summary>Pings all sessions and resets the back-off, because the network has changed or the device has woken from sleep.</summary>
     public void Woken(TimeSpan now)
     {
-        (_wokenAt, _timerAt) = (now, null);   // the timer may have slept, too
+        (_wokenAt, _timerAt) = (now, null);   // Restart the timer, which may have been suspended.
         foreach (var session in _links.Keys) Add(new DialEffect.Probe(session));
-        // Between two networks a machine is often in none, for seconds or for days.
+        // Retry the keys lost in earlier network changes too, because a machine is often offline between two networks, for seconds or days.
         foreach (var key in _lostByMove) Add(new DialEffect.Reachable(key));
         foreach (var target in _kept.Where(target => !target.IsOwn))
         {
@@ -183,7 +186,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         Serve(_kept, now);
     }
 
-    /// <summary>The key was heard of somewhere else: its sessions have to show that they live.</summary>
+    /// <summary>Pings the sessions of a key, because the key was seen at another address and those sessions may be dead.</summary>
     public void Doubt(KeyId key)
     {
         foreach (var connection in _pool.Of(key)) Add(new DialEffect.Probe(connection.Peer));
@@ -201,7 +204,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         Serve(_kept.Where(target => target.Where.KeyId == key), now);
     }
 
-    /// <summary>Closes all sessions, and dials nobody until <see cref="GoOnline"/>.</summary>
+    /// <summary>Closes all sessions, and stops dialling until <see cref="GoOnline"/> is called.</summary>
     public void GoOffline(string why)
     {
         _offline = Declined(why);
@@ -215,7 +218,9 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         Woken(now);
     }
 
-    /// <summary>Nothing that peers send can be stored for now. All sessions are closed, and kept peers send it again after a while.</summary>
+    /// <summary>
+    /// Closes all sessions and delays redialling, because received data cannot be stored at present. Persistent peers resend the data later.
+    /// </summary>
     public void Rest(Reject why, TimeSpan now)
     {
         foreach (var session in _links.Keys) Close(session, why);
@@ -235,7 +240,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     private bool HasAdmittedSession(DialTarget target) => target.Session is { } session && _links[session] is { Admitted: not null, IsClosedHere: false };
 
-    // Has these dialled now, or says when to look at them again.
+    // Queues a dial for each idle target, or schedules a later attempt if the target cannot be dialled now.
     private void Serve(IEnumerable<DialTarget> targets, TimeSpan now)
     {
         foreach (var target in targets.Where(target => IsOnline && !target.IsUnderWay))
@@ -243,7 +248,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
             bool isSpared = settings.SparesFailedAddresses && target.Failures > 0 && target.Topics.Count == 0;
             if (now < target.RestsUntil)
             {
-                // A node without topics has told nobody the first time.
+                // Report the error again, because a node that had no topics did not show it the first time.
                 if (target.IsOwn) Report(target, ConnectionPool.Itself, ConnectionPool.Itself.Detail, isRefusedHere: true);
                 target.DueAt = target.RestsUntil;
             }
@@ -262,7 +267,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         Proceed(now);
     }
 
-    // Begins the dials whose turn it is, and arms the one timer for whatever is next.
+    // Starts the queued dials that the limits allow, and sets the single timer to the next due time.
     private void Proceed(TimeSpan now)
     {
         if (!IsOnline) return;
@@ -293,7 +298,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (!target.IsKept) _targets.Remove(target.Where);
     }
 
-    // The session that stays is asked for all that was wanted of the other.
+    // Moves all targets and their topics to the surviving session, and closes the other session.
     private void Replace(PeerId gone, PeerId stays, string why)
     {
         foreach (var target in _links[gone].Targets)
@@ -317,13 +322,14 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         string detail = end.Why?.Detail ?? "closed by the remote";
         (target.Session, target.IsDeclined, target.Trouble) = (null, end.IsDeclined, detail);
-        if (end.WasOfUse) target.Topics.Clear();   // the session has left them, and discovery knows
+        if (end.WasOfUse) target.Topics.Clear();   // Discovery has already seen the session leave these topics.
         else Report(target, end.Why, detail, isRefusedHere);
         if (target.IsKept && end.IsDeclined && HasNextTopic(target, end.FirstTopic)) target.DueAt = now + NextTopicAfter;
         else Pause(target, FailuresAfter(end, target.Failures), now);
     }
 
-    // An original is asked for the topics in turn, without back-off. Only a whole round of them is a failure.
+    // Returns true if another topic should be tried.
+    // A TypeScript peer is offered the topics one by one without back-off, and only a fully declined round counts as a failure.
     private static bool HasNextTopic(DialTarget target, string? declined)
     {
         if (declined is not null && target.Declined.Count < DeclinedMax && target.Declined.Add(declined)) return true;
@@ -335,7 +341,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         if (end.IsExpelled) return FailuresMax;
         if (end.OpenFor >= LastingFor) return 0;
-        // Brief sessions over a bad link still bring news. But a peer that hangs up at once is not dialled twice a second for ever.
+        // Limit the back-off, because short sessions on a bad network still deliver data.
+        // Some back-off remains, so that a peer that disconnects at once is not dialled twice a second forever.
         return end.WasOfUse ? Math.Min(before + 1, BriefFailuresMax) : before + 1;
     }
 
@@ -346,7 +353,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (isMissed) Add(new DialEffect.Trouble(target.Where, why, detail, isRefusedHere));
     }
 
-    // Pauses double with the failures, and a quarter of each is random. An address that is only wanted is forgotten.
+    // Schedules a redial with exponential back-off and up to 25 % jitter. A target that is not persistent is removed instead.
     private void Pause(DialTarget target, int failures, TimeSpan now)
     {
         GiveUpTopics(target);
@@ -377,10 +384,10 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     private static Reject Declined(string why) => new(RejectCode.Declined, why);
 
-    private const int FailuresMax = 32;   // more than the longest pause needs
-    private const int BriefFailuresMax = 3;   // four times the first pause
-    private const int DeclinedMax = 100_000;   // then the round begins anew
-    private const int LostMax = 1024;   // further keys wait out discovery's pauses
+    private const int FailuresMax = 32;   // This is more than enough to reach the longest back-off.
+    private const int BriefFailuresMax = 3;   // This gives four times the initial back-off.
+    private const int DeclinedMax = 100_000;   // At this count, a new round of topics starts.
+    private const int LostMax = 1024;   // Further keys wait for discovery's normal back-off.
     private static readonly TimeSpan LastingFor = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MoveLasts = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan NextTopicAfter = TimeSpan.FromMilliseconds(50);

@@ -1,48 +1,48 @@
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Keep-alive of a connection: finds out whether a silent one still works, and how long a round trip takes.</summary>
+/// <summary>Keep-alive of a connection. It detects whether an idle connection is dead, and measures the round-trip time.</summary>
 /// <remarks>
-/// Any frame is a sign of life. After a silence of <paramref name="every"/> a ping goes out; when nothing at all has come for
-/// <paramref name="timeout"/> after it, the connection is dead. While we do not read ourselves nobody is judged, and pings go on: they are all that the
-/// other end hears of us then.
+/// Any received frame shows that the connection is alive. After <paramref name="every"/> without a frame, a ping is sent.
+/// If no frame arrives within <paramref name="timeout"/> after the ping, the connection is dead.
+/// While this side has paused reading, the timeout is suspended. Pings continue, because the peer may receive nothing else from this side.
 /// </remarks>
-/// <param name="every">Silence after which a ping is sent.</param>
-/// <param name="timeout">Longest wait after a ping.</param>
+/// <param name="every">The idle time after which a ping is sent.</param>
+/// <param name="timeout">The longest wait for a frame after a ping.</param>
 [EditorBrowsable(Never)] public sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
 {
     private TimeSpan _heard, _deaf;
     private TimeSpan? _asked;
     private ulong _number;
 
-    /// <summary>The last round trip measured; null before the first.</summary>
+    /// <summary>The last measured round-trip time, or null before the first measurement.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
-    /// <summary>When the last frame came.</summary>
+    /// <summary>The time at which the last frame was received.</summary>
     internal TimeSpan LastHeard => _heard;
 
-    /// <summary>A frame has come.</summary>
+    /// <summary>Records that a frame was received.</summary>
     public void Heard(TimeSpan now) => _heard = now;
 
-    /// <summary>The answer to a ping has come; one that was not asked for last is no measure.</summary>
+    /// <summary>Records the reply to a ping. Only a reply to the latest ping updates the round-trip time.</summary>
     public void Answered(ulong number, TimeSpan now)
     {
         if (_asked is { } asked && number == _number) RoundTrip = now - asked;
         _asked = null;
     }
 
-    /// <summary>What to do now, reading what comes.</summary>
+    /// <summary>Returns the next action, for a connection whose incoming frames are being read.</summary>
     public KeepAliveStep Check(TimeSpan now) => Check(now, reading: true);
 
-    /// <summary>What to do now.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="reading">Whether frames are read, or wait until others are processed.</param>
+    /// <summary>Returns the next action: wait, send a ping, or close the connection.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="reading">False if reading is paused until earlier frames have been processed.</param>
     public KeepAliveStep Check(TimeSpan now, bool reading)
     {
         if (!reading) _deaf = now;
         if (_asked is { } asked)
         {
             var awaitedSince = asked > _deaf ? asked : _deaf;
-            if (_heard >= asked) _asked = null;   // it lives, though its answer is late
+            if (_heard >= asked) _asked = null;   // Another frame arrived, so the peer is alive although its reply is late.
             else if (now - awaitedSince >= timeout) return KeepAliveStep.Dead;
             else if (reading || now - asked < every) return KeepAliveStep.Wait;
         }
@@ -51,24 +51,24 @@ namespace Hhs.Protocols.Pool;
         return KeepAliveStep.Ping;
     }
 
-    /// <summary>A ping is sent now, under the next <see cref="Number"/>, whether there was silence or not.</summary>
+    /// <summary>Records that a ping is sent now, even if the connection is not idle, and increments <see cref="Number"/>.</summary>
     public void AskNow(TimeSpan now)
     {
         _asked = now;
         _number++;
     }
 
-    /// <summary>Number of the ping to send.</summary>
+    /// <summary>The sequence number to put into the current ping.</summary>
     public ulong Number => _number;
 }
 
-/// <summary>Next step of a <see cref="KeepAlive"/>.</summary>
+/// <summary>The action that a <see cref="KeepAlive"/> asks for.</summary>
 [EditorBrowsable(Never)] public enum KeepAliveStep
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>Do nothing for now.</summary>
     Wait,
     /// <summary>Send a ping.</summary>
     Ping,
-    /// <summary>Close: the other end is gone.</summary>
+    /// <summary>Close the connection, because the peer does not respond.</summary>
     Dead,
 }

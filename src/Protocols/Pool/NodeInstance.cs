@@ -3,15 +3,15 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Pool;
 
-/// <summary>One running node: 16 random bytes made at its start, so that two devices under one key can be told apart.</summary>
+/// <summary>Instance id of a running node: 16 random bytes generated at startup. It distinguishes devices that share a key.</summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>
 /// <param name="Low">The last 8 bytes, big-endian.</param>
 [EditorBrowsable(Never)] public readonly record struct NodeInstance(ulong High, ulong Low) : IComparable<NodeInstance>
 {
-    /// <summary>Length in bytes.</summary>
+    /// <summary>The length of an instance id, in bytes.</summary>
     public const int Length = 16;
 
-    /// <summary>A new one.</summary>
+    /// <summary>Generates a random instance id.</summary>
     public static NodeInstance Make(IRandomSource random)
     {
         Span<byte> bytes = stackalloc byte[Length];
@@ -19,18 +19,18 @@ namespace Hhs.Protocols.Pool;
         return Read(bytes);
     }
 
-    /// <summary>Reads the first <see cref="Length"/> bytes.</summary>
+    /// <summary>Reads an instance id from the first <see cref="Length"/> bytes.</summary>
     public static NodeInstance Read(ReadOnlySpan<byte> bytes) =>
         new(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]));
 
-    /// <summary>Writes the <see cref="Length"/> bytes.</summary>
+    /// <summary>Writes the instance id as <see cref="Length"/> bytes.</summary>
     public void Write(Span<byte> to)
     {
         BinaryPrimitives.WriteUInt64BigEndian(to, High);
         BinaryPrimitives.WriteUInt64BigEndian(to[8..], Low);
     }
 
-    /// <summary>Order of the bytes.</summary>
+    /// <summary>Compares two instance ids by their bytes.</summary>
     public int CompareTo(NodeInstance other) => High != other.High ? High.CompareTo(other.High) : Low.CompareTo(other.Low);
 
     /// <inheritdoc/>

@@ -1,14 +1,14 @@
 namespace Hhs.Actors.Collections;
 
-/// <summary>Right of a logged-in user in one collection of an app's server. Source: docs/login.md.</summary>
+/// <summary>The access level of a logged-in user to one collection on an app's server. Source: docs/login.md.</summary>
 public enum Access
 {
-    /// <summary>The user gets nothing of it.</summary>
+    /// <summary>The user can neither read nor change the collection.</summary>
     None,
 
-    /// <summary>The user reads it, with its attachments.</summary>
+    /// <summary>The user can read the collection and its attachments.</summary>
     Read,
 
-    /// <summary>The user reads and changes it.</summary>
+    /// <summary>The user can read and change the collection.</summary>
     Write,
 }

@@ -7,14 +7,16 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Login;
 
-/// <summary>Message between a device and the server of an app with a login. It travels beside the frames of their session.</summary>
-/// <remarks>Shape: the byte <see cref="Mark"/>, then a JSON array of strings. Source: docs/protocol/login.md.</remarks>
+/// <summary>A control message between a device and an app's login server. It shares the WebSocket with the frames of the sync session.</summary>
+/// <remarks>Format: the byte <see cref="Mark"/>, then a JSON array of strings. Source: docs/protocol/login.md.</remarks>
 internal abstract record LoginMessage
 {
-    /// <summary>First message of the server: a hash of the user's id, and the server's key.</summary>
+    /// <summary>The server's first message, with a hash of the user's id and the server's key id.</summary>
     public sealed record Welcome(string User, KeyId Server) : LoginMessage;
 
-    /// <summary>The device asks for a collection. It signs its writes there with its own key, or with <paramref name="Writer"/>.</summary>
+    /// <summary>
+    /// The device requests a collection. It signs its writes to the collection with <paramref name="Writer"/>, or with its own key if that is null.
+    /// </summary>
     public sealed record Open(string Name, PublicKey? Writer = null, string Proof = "") : LoginMessage
     {
         public static Open By(string name, SecretKey writer, KeyId device) =>
@@ -25,16 +27,20 @@ internal abstract record LoginMessage
         private static byte[] Claim(KeyId device) => Encoding.UTF8.GetBytes($"hhs-actors/writer of {device}");
     }
 
-    /// <summary>The right in a collection from now on. <c>Objects</c> are its object and its permissions; none without access.</summary>
+    /// <summary>
+    /// The server reports the current access to a collection. <c>Objects</c> has the ids of the data and permissions objects, and is empty without access.
+    /// </summary>
     public sealed record Opened(string Name, Access Access, string Kind, IReadOnlyList<ContentHash> Objects) : LoginMessage;
 
-    /// <summary>This key has lost its permission for ever. The device takes a new one, and asks again.</summary>
+    /// <summary>The server reports that a writer key has permanently lost its permission. The device must switch to a new key and ask again.</summary>
     public sealed record Retired(string Name, KeyId Writer) : LoginMessage;
 
-    /// <summary>The server cannot decide now, and no right has changed. Without a name, it refuses the whole device.</summary>
+    /// <summary>
+    /// The server cannot decide a request at present, and the access is unchanged. An empty name means that the server refuses the device altogether.
+    /// </summary>
     public sealed record Trouble(string Name, string Why) : LoginMessage;
 
-    /// <summary>The device has no rights any more. A server sends it for a revoked login, and a device when it signs out.</summary>
+    /// <summary>The device has lost all access. The server sends this when a login is revoked, and the device sends it when the user signs out.</summary>
     public sealed record Ended : LoginMessage;
 
     public byte[] ToBytes() => [Mark, .. JsonText.Write(new Literal.Array([.. Parts().Select(part => (Literal)part)]))];
@@ -71,7 +77,7 @@ internal abstract record LoginMessage
         _ => ["ended"],
     };
 
-    /// <summary>First byte of a WebSocket message: a login message follows, or a frame of the session.</summary>
+    /// <summary>The first byte of a WebSocket message, which distinguishes a login message from a frame of the sync session.</summary>
     public const byte Mark = 1, FrameMark = 0;
 
     private const int BytesMax = 4096, ProofUnits = 128;

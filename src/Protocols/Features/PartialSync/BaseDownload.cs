@@ -10,47 +10,51 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Download of a part's base from a state that is believed, and of a later one when it is needed.</summary>
+/// <summary>Downloads the base of a partial copy from a trusted snapshot, and replaces the base with a newer snapshot when needed.</summary>
 /// <remarks>
-/// One state at a time, of all peers that have claimed it, one question at a time each. What they show leads to the state's root or is refused,
-/// so it does not matter who of them answers. A state is left for a newer one when nobody keeps it any more.
+/// One snapshot is downloaded at a time, from all peers that have signed it, with at most one pending request per peer.
+/// Every range is verified against the snapshot's Merkle root, so any of those peers may supply it.
+/// If no peer has the snapshot any more, the download restarts with a newer snapshot.
 /// </remarks>
-/// <param name="context">What the machine shares.</param>
-/// <param name="moveAfter">A base is left when so many entries stand on it, even if all of them could be followed.</param>
+/// <param name="context">The state shared by the components of the sync machine.</param>
+/// <param name="moveAfter">The base is replaced when a snapshot has this many more entries, even if all of them could be applied to the old base.</param>
 internal sealed class BaseDownload(PartContext context, int moveAfter)
 {
-    private readonly BoundedSet<ContentHash> _unfit = new(64);   // states that nothing can be made of
+    private readonly BoundedSet<ContentHash> _unfit = new(64);   // The roots of snapshots that were invalid or too large.
     private readonly Dictionary<int, Question> _questions = [];
-    private readonly HashSet<ContentHash> _own = [];   // entries of ours that the target has, or is being asked about
+    private readonly HashSet<ContentHash> _own = [];   // The local entries that the target snapshot includes, or is being checked for.
     private readonly List<ContentHash[]> _toCover = [];
     private readonly List<RangeDownload> _downloads = [];
-    private readonly Dictionary<int, HeldRange> _before = [];   // of ranges that the base has whole: what has changed is enough
+    // The ranges that the current base already has in full, by index. Only their changes are requested.
+    private readonly Dictionary<int, HeldRange> _before = [];
     private readonly JsonBuffer _buffer = new();
     private IReadOnlyList<WantedRange> _wanted = [];
     private StateClaim? _target;
-    private ContentHash _root;   // the target's
-    private bool _isTaken;   // the replica has been told to stand on it
+    private ContentHash _root;   // The Merkle root of the target snapshot.
+    private bool _isTaken;   // True while the replica is switching to the downloaded snapshot.
     private TimeSpan? _uncoveredSince;
-    private bool _isAwaited;   // that what is ours is covered
+    private bool _isAwaited;   // True while a caller waits for a snapshot that includes the local writes.
     private int _number;
     private TimeSpan _notBefore, _pause;
 
-    /// <summary>Whether a base is being taken: until it is there nothing can be followed.</summary>
+    /// <summary>Whether a new base is being downloaded or applied. New entries cannot be applied in the meantime.</summary>
     public bool IsMoving => _target is not null || _isTaken;
 
-    /// <summary>Somebody waits for a state that has what was written here: the next one that has it is taken, and not only after a while.</summary>
+    /// <summary>Requests the next snapshot that includes the local writes without the usual delay, because a caller is waiting for it.</summary>
     public void Hurry() => _isAwaited = true;
 
-    /// <summary>The replica stands on what it was told to; false if that was nothing.</summary>
+    /// <summary>Records that the replica has switched to the downloaded snapshot. Returns false if no switch was pending.</summary>
     public bool Moved()
     {
         if (!_isTaken) return false;
         _pause = default;
-        _isTaken = context.IsBehind = false;   // what is beyond this base, too, shows when it is followed
+        _isTaken = context.IsBehind = false;   // Following the new base will show whether the copy is still behind.
         return true;
     }
 
-    /// <summary>The replica cannot stand on the state for now: its store is full, or something was written meanwhile. False if it was another one.</summary>
+    /// <summary>
+    /// Schedules a retry, because the replica's store is full or a write happened during the switch. Returns false if this root was not the pending snapshot.
+    /// </summary>
     public bool Deferred(ContentHash root)
     {
         if (!_isTaken || root != _root) return false;
@@ -61,7 +65,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         return true;
     }
 
-    /// <summary>The state that the replica was told to stand on is none of the object; false if it was another. Whoever claimed it is to blame.</summary>
+    /// <summary>Penalizes the peers that signed a snapshot that the replica found invalid. Returns false if this root was not the pending snapshot.</summary>
     public bool Refused(ContentHash root, Reject why)
     {
         if (!_isTaken || root != _root) return false;
@@ -74,10 +78,10 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         return true;
     }
 
-    /// <summary>A peer claims a state.</summary>
+    /// <summary>Handles a signed snapshot that a peer has announced.</summary>
     public void Claimed(PartPeer peer, StateClaim claim)
     {
-        // Others' claims are worth as much, but who passes them on cannot show them.
+        // Accept only the peer's own snapshots. A forwarded snapshot would be just as valid, but the forwarding peer could not serve its data.
         if (claim.Author.KeyId != peer.KeyId || claim.Head.Object != context.Replica.Id)
         {
             context.Fail(peer, new(RejectCode.UnexpectedMessage, "a claim of somebody else, or about something else"), Penalties.Unexpected);
@@ -86,10 +90,10 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         peer.Claims(claim);
     }
 
-    /// <summary>A peer answers a question.</summary>
+    /// <summary>Handles a peer's response to the request with the given number.</summary>
     public void Answered(PartPeer peer, int number, PartMessage answer)
     {
-        // One that comes too late is no fault.
+        // Ignore a late response without a penalty.
         if (!_questions.TryGetValue(number, out var question) || question.Peer != peer) return;
         _questions.Remove(number);
         switch (answer)
@@ -97,24 +101,25 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
             case PartMessage.Answer(_, var proofs) when question.Range >= 0: Take(question, proofs); break;
             case PartMessage.Covered(_, var entries) when question.Covers is { } asked:
                 peer.Failures = 0;
-                if (BitOperations.PopCount(entries) < asked.Length) peer.States.Remove(_root);   // a later one will have them
+                // The snapshot lacks some required entries, so wait for a later one.
+                if (BitOperations.PopCount(entries) < asked.Length) peer.States.Remove(_root);
                 else _toCover.Remove(asked);
                 break;
-            // It is too much, or the base is forgotten: all is asked for.
+            // The changes are too large, or the peer cannot compute them from the old base. Request the whole range instead.
             case PartMessage.Decline when question.Before is not null: _before.Remove(question.Range); break;
             case PartMessage.Decline: peer.States.Remove(_root); break;
             default: context.Fail(peer, new(RejectCode.UnexpectedMessage, "an answer to another question"), Penalties.Unexpected); break;
         }
     }
 
-    /// <summary>A peer is gone, or has said what cannot be read: others are asked, for another state if need be.</summary>
+    /// <summary>Cancels the requests to a peer that has left or failed. Other peers are asked instead, for another snapshot if necessary.</summary>
     public void Left(PartPeer peer)
     {
         foreach (var (number, question) in _questions.ToArray()) if (question.Peer == peer) _questions.Remove(number);
         if (_target is not null) peer.States.Remove(_root);
     }
 
-    /// <summary>Gives up questions that nobody has answered in time: sooner if somebody else can be asked.</summary>
+    /// <summary>Cancels the requests that have timed out. The timeout is shorter if another peer can be asked.</summary>
     public void TimePassed()
     {
         foreach (var question in _questions.Values.ToArray())
@@ -126,7 +131,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         }
     }
 
-    /// <summary>Asks what is to be asked.</summary>
+    /// <summary>Starts, continues or finishes the download, sending any requests that are due.</summary>
     public void Pump()
     {
         _uncoveredSince = context.Replica.OwnUncovered.Count == 0 ? null : _uncoveredSince ?? context.Now;
@@ -151,7 +156,8 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         }
     }
 
-    // Anybody can show a state. What it has in its history is not proven, and what is written here would be lost by a lie: only who is believed is asked that.
+    // Any peer may supply ranges, because they come with proofs. The answer to whether a snapshot includes an entry has no proof,
+    // and a false answer would lose local writes. So only trusted peers receive that question.
     private bool IsSource(PartPeer peer)
     {
         if (!peer.States.Contains(_root) || context.IsShunned(peer)) return false;
@@ -177,7 +183,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         return true;
     }
 
-    // What is written while the part is being taken must be in the state as well, or it would vanish.
+    // Queues a check for entries written during the download, because they would vanish if the snapshot lacked them. Returns true if checks are pending.
     private bool HasWrittenMore()
     {
         if (_root == context.Replica.Base?.Root) return false;
@@ -203,14 +209,15 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
 
     private void MustHave(IReadOnlyList<Entry> own, Position tips)
     {
-        var below = own.SelectMany(entry => entry.Header.PrevEntryHashes).ToHashSet();   // whoever has an entry has these
+        // Predecessors need no check, because a snapshot that includes an entry also includes its predecessors.
+        var below = own.SelectMany(entry => entry.Header.PrevEntryHashes).ToHashSet();
         _toCover.AddRange(own.Select(entry => entry.Hash).Concat(tips).Where(entry => !below.Contains(entry)).Chunk(PartMessage.EntriesMax));
         _own.UnionWith(own.Select(entry => entry.Hash));
     }
 
     private Question? NextFor(PartPeer peer)
     {
-        // Nothing is taken from a state before it is known to have what is ours.
+        // Download no ranges until the snapshot is known to include the local entries.
         if (_toCover.Count > 0)
         {
             var asked = _toCover.Find(entries => !_questions.Values.Any(question => question.Covers == entries));
@@ -240,7 +247,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         var (wanted, download) = (_wanted[question.Range], _downloads[question.Range]);
         if (question.Before is { } before)
         {
-            // If it does not come to the state's root, what is here may be wrong as well: that is nobody's fault yet.
+            // A failed verification causes no penalty, because the local copy of the range may be the wrong part. The whole range is requested next.
             _before.Remove(question.Range);
             _buffer.Clear();
             if (!StateChanges.TryApply(proofs, before.Items, _buffer)
@@ -250,7 +257,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         }
         if (!StateAnswer.TryRead(_target!.Head, wanted.Collection, wanted.IsKeyed, proofs, out var shown, out var why) || !download.TryTake(shown, out why))
         {
-            question.Peer.States.Remove(_root);   // others may have it as it is
+            question.Peer.States.Remove(_root);   // Other peers may still supply the correct data.
             context.Fail(question.Peer, why, Penalties.HashMismatch);
             return;
         }
@@ -282,11 +289,12 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         _before.Clear();
     }
 
-    // What a peer is asked: which entries a state has, what has changed of a range, or the next piece of it.
+    // A pending request: which entries the snapshot includes, the changes to a range, or the next chunk of a range.
     private sealed record Question(PartPeer Peer, TimeSpan SentAt, ContentHash[]? Covers, int Range, HeldRange? Before);
 
     private static readonly TimeSpan AgainAfterMin = TimeSpan.FromSeconds(1), AgainAfterMax = TimeSpan.FromMinutes(5);
-    private const int ItemsMax = StateLimits.ProofItemsMax / 2;   // with what has been added they are still to fit into one proof
+    // Use half of the limit, so that the old and the added items still fit into one proof.
+    private const int ItemsMax = StateLimits.ProofItemsMax / 2;
 
     private const long PartBytesMax = 256 << 20;
 }

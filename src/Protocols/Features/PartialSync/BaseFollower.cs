@@ -6,39 +6,39 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Follower of whole replicas' gossip, from the base on.</summary>
+/// <summary>Keeps a partial copy up to date with the entries that full replicas gossip after its base snapshot.</summary>
 /// <remarks>
-/// It takes what they send, asks for what is missing, and offers what stands on the base.
-/// What does not was written beside it, or on top of such, and cannot be judged by a part. It is let go: the next claim that is
-/// believed has it. So little is kept, and nothing is asked for twice.
+/// It receives entries, requests missing ones, and passes the entries that descend from the base to the replica.
+/// A partial copy cannot validate an entry that is concurrent with the base, or that descends from such an entry.
+/// Such entries are dropped, because the next trusted snapshot includes them. So little is buffered, and no entry is requested twice.
 /// </remarks>
 internal sealed class BaseFollower(PartContext context)
 {
     private readonly Dictionary<ContentHash, Offered> _offered = [];
-    private readonly Queue<(PeerId From, Entry Entry, int Bytes)> _held = new();   // came while the base was being taken
+    private readonly Queue<(PeerId From, Entry Entry, int Bytes)> _held = new();   // The entries that arrived while a new base was being downloaded.
     private BoundedSet<ContentHash> _beside = new(BesideMax);
     private int _heldBytes;
     private Walk? _walk;
 
-    /// <summary>Whether a request is under way.</summary>
+    /// <summary>Whether a request for entries is pending.</summary>
     public bool IsAsking => _walk is not null;
 
-    /// <summary>A peer has told its frontier, and sent what may lead to it.</summary>
+    /// <summary>Handles a peer's announcement of its frontier, and any entries sent with it.</summary>
     public void Heard(PartPeer peer, Position frontier, IReadOnlyList<(Entry Entry, int Bytes)> entries, bool isMoving)
     {
         if (!peer.IsPart) peer.Announced = frontier;
         var news = entries.Where(one => !IsHere(one.Entry.Hash)).ToList();
         if (isMoving) foreach (var (entry, bytes) in news) Hold(peer.Id, entry, bytes);
         else if (context.Replica.Base is not null) Offer(peer.Id, news.Select(one => one.Entry), isAll: false);
-        // What is not taken may come again at once.
+        // Count the bytes of unused entries as wasted work, because a peer could send them again and again.
         long vain = entries.Sum(one => (long)one.Bytes) - news.Where(one => _offered.ContainsKey(one.Entry.Hash)).Sum(one => (long)one.Bytes);
         peer.Vain.Spend(VainWork.Reading(vain), context.Now);
     }
 
-    /// <summary>A peer answers what it was asked for.</summary>
+    /// <summary>Handles a peer's response to a request for entries.</summary>
     public void Answered(PartPeer peer, EntriesMessage message, bool isMoving)
     {
-        // What was given up may still come: it is let go.
+        // Ignore a late response to an abandoned request.
         if (_walk is not { } walk || walk.Peer != peer || walk.RequestId != message.RequestId) return;
         if (!message.TryRead(out var entries, out _, out var why))
         {
@@ -61,34 +61,34 @@ internal sealed class BaseFollower(PartContext context)
         if (message.Number > 0 && !isTooMuch) return;
         _walk = null;
         peer.Failures = 0;
-        // What has not come of it now is below the base, or beside it.
+        // A requested head that is still missing is older than the base or concurrent with it.
         foreach (var tip in walk.Start) if (!IsHere(tip)) _beside.Add(tip);
         foreach (var other in context.Peers.Values) Claimed(other);
     }
 
-    /// <summary>A peer has claimed a state: if that has what is beside the base, it is to be the next one.</summary>
+    /// <summary>Marks the copy as behind if the peer's latest snapshot is trusted and has a head that cannot be applied to the current base.</summary>
     public void Claimed(PartPeer peer)
     {
         if (peer.Claim is not { } claim || claim.Head.Entries <= (context.Replica.Base?.Entries ?? 0)) return;
         if (claim.Head.Tips.Any(_beside.Contains)) context.IsBehind |= context.Replica.Believes(claim);
     }
 
-    /// <summary>The replica has these now.</summary>
+    /// <summary>Records that the replica has admitted these entries.</summary>
     public void Admitted(IReadOnlyList<ContentHash> entries)
     {
         foreach (var entry in entries) _offered.Remove(entry);
     }
 
-    /// <summary>The replica cannot judge an offered entry from what it has.</summary>
+    /// <summary>Drops an offered entry that the replica cannot validate with its partial data, and marks the copy as behind.</summary>
     public void Deferred(ContentHash entry)
     {
         if (Drop(entry) is not null) context.IsBehind = true;
     }
 
-    /// <summary>An offered entry breaks a rule. Answers who brought it.</summary>
+    /// <summary>Drops an offered entry that is invalid. Returns the peer that sent the entry, or null if the entry was not pending.</summary>
     public PeerId? Refused(ContentHash entry) => Drop(entry);
 
-    /// <summary>The replica stands on another base.</summary>
+    /// <summary>Resets the follower after the replica has switched to a new base, and offers the buffered entries.</summary>
     public void Moved()
     {
         _offered.Clear();
@@ -98,13 +98,13 @@ internal sealed class BaseFollower(PartContext context)
         while (_held.TryDequeue(out var held)) Offer(held.From, [held.Entry], isAll: false);
     }
 
-    /// <summary>A peer is gone.</summary>
+    /// <summary>Cancels any pending request to a peer that has left.</summary>
     public void Left(PartPeer peer)
     {
         if (_walk?.Peer == peer) _walk = null;
     }
 
-    /// <summary>Gives up what nobody answers.</summary>
+    /// <summary>Cancels the pending request and penalizes the peer if the request has timed out.</summary>
     public void TimePassed()
     {
         if (_walk is not { } walk || context.Now < walk.LastHeard + context.Settings.RequestTimeout) return;
@@ -112,8 +112,8 @@ internal sealed class BaseFollower(PartContext context)
         context.Fail(walk.Peer, PartContext.Silence, Penalties.Silent);
     }
 
-    /// <summary>Asks for what has been announced and is not here: one peer at a time, since most have the same.</summary>
-    /// <remarks>Whoever claims what is believed comes first, and does not wait for others, who may never answer.</remarks>
+    /// <summary>Requests announced entries that are missing. Only one peer is asked at a time, because most peers have the same entries.</summary>
+    /// <remarks>A peer with a trusted snapshot is preferred. Its request replaces a pending request to an untrusted peer, which may never respond.</remarks>
     public void Pump()
     {
         if (_offered.Count > OfferedMax / 2 || (_walk is { } walk && IsBelieved(walk.Peer))) return;
@@ -140,7 +140,7 @@ internal sealed class BaseFollower(PartContext context)
 
     private bool IsHere(ContentHash entry) => context.Replica.Contains(entry) || _offered.ContainsKey(entry);
 
-    // All: nothing that they stand on is still to come.
+    // Passes the entries whose predecessors are present to the replica. If isAll is true, missing predecessors will not arrive later.
     private void Offer(PeerId from, IEnumerable<Entry> entries, bool isAll)
     {
         var run = new List<Entry>();
@@ -163,7 +163,7 @@ internal sealed class BaseFollower(PartContext context)
         if (run.Count > 0) context.Do(new SyncEffect.Offer(from, run));
     }
 
-    // With all that was offered on top of it, of which the replica says nothing.
+    // Drops an offered entry and its offered descendants, for which the replica reports no result. Returns the entry's sender.
     private PeerId? Drop(ContentHash entry)
     {
         if (!_offered.TryGetValue(entry, out var dropped)) return null;
@@ -180,16 +180,16 @@ internal sealed class BaseFollower(PartContext context)
     {
         _held.Enqueue((from, entry, bytes));
         _heldBytes += bytes + EntryBytes;
-        while (_heldBytes > HeldBytesMax) _heldBytes -= _held.Dequeue().Bytes + EntryBytes;   // it is asked for again
+        while (_heldBytes > HeldBytesMax) _heldBytes -= _held.Dequeue().Bytes + EntryBytes;   // An evicted entry is requested again later.
     }
 
-    // An entry that the replica has yet to judge, and what was offered on top of it.
+    // An entry that the replica has not validated yet, with its sender and its offered successors.
     private sealed record Offered(PeerId From)
     {
         public List<ContentHash>? Above { get; set; }
     }
 
-    // What a peer was asked for.
+    // A pending request to a peer for the entries that lead to some heads.
     private sealed record Walk(PartPeer Peer, string RequestId, ContentHash[] Start, TimeSpan SentAt)
     {
         public TimeSpan LastHeard { get; set; } = SentAt;
@@ -198,7 +198,7 @@ internal sealed class BaseFollower(PartContext context)
     }
 
     private const int BesideMax = 4_096;
-    private const int EntriesMax = 2_048;   // beyond that another base costs less
+    private const int EntriesMax = 2_048;   // With more missing entries, downloading a new base is cheaper.
     private const int EntryBytes = 150;
     private const int HeldBytesMax = 1 << 20;
     private const int OfferedMax = 8_192;

@@ -5,48 +5,48 @@ using Hhs.Model.States;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>The part of an object that is here, as <see cref="PartSync"/> uses it.</summary>
-/// <remarks>Synchronous, from memory; only what is durable shows here.</remarks>
+/// <summary>The local partial copy of an object, as <see cref="PartSync"/> reads it.</summary>
+/// <remarks>All members are synchronous and read from memory. They show only data that is durably stored.</remarks>
 internal interface IPartReplica
 {
     /// <summary>The object's id.</summary>
     ContentHash Id { get; }
 
-    /// <summary>The state that the part was taken from; null before there is one.</summary>
+    /// <summary>The snapshot that the partial copy is based on, or null before the first download.</summary>
     StateHead? Base { get; }
 
-    /// <summary>The tips of the base, or what was built on them; empty without a base.</summary>
+    /// <summary>The current heads: those of the base, or of the entries applied after it. Empty if there is no base.</summary>
     Position Frontier { get; }
 
-    /// <summary>Whether the entry is a tip of the base, or was admitted on top of it.</summary>
+    /// <summary>Returns true if the entry is a head of the base, or was admitted after the base.</summary>
     bool Contains(ContentHash entry);
 
-    /// <summary>What was admitted on top of the base, in that order.</summary>
+    /// <summary>The entries admitted after the base, in order of admission.</summary>
     IReadOnlyList<Entry> Followed { get; }
 
-    /// <summary>Entries written here of which no state that the part was taken from has been known to have them, in the order written.</summary>
+    /// <summary>The locally written entries that no downloaded snapshot is known to include yet, in the order written.</summary>
     IReadOnlyList<Entry> OwnUncovered { get; }
 
-    /// <summary>What is to be held.</summary>
+    /// <summary>The ranges that the partial copy should hold.</summary>
     IReadOnlyList<WantedRange> Wanted { get; }
 
-    /// <summary>What was taken from the base.</summary>
+    /// <summary>The ranges that were downloaded from the base snapshot.</summary>
     IReadOnlyList<HeldRange> Held { get; }
 
-    /// <summary>Whether something is wanted that was not taken from the base.</summary>
+    /// <summary>Whether a wanted range has not been downloaded from the base snapshot.</summary>
     bool IsLacking { get; }
 
-    /// <summary>Whether the owner trusts a claim.</summary>
+    /// <summary>Returns true if the owner of the partial copy trusts this signed snapshot.</summary>
     bool Believes(StateClaim claim);
 }
 
-/// <summary>Range of a collection that a part is to hold.</summary>
-/// <param name="Collection">Its name.</param>
-/// <param name="IsKeyed">Whether it has keys.</param>
-/// <param name="Range">Which items.</param>
+/// <summary>A range of a collection that a partial copy should hold.</summary>
+/// <param name="Collection">The name of the collection.</param>
+/// <param name="IsKeyed">Whether the collection's items have keys.</param>
+/// <param name="Range">The items to hold.</param>
 internal sealed record WantedRange(string Collection, bool IsKeyed, StateRange Range)
 {
-    /// <summary>Whether a range that was taken earlier is what is wanted.</summary>
+    /// <summary>Returns true if a downloaded range has the same collection and bounds as this range.</summary>
     public bool IsMetBy(HeldRange held) => held.Collection == Collection && (Range, held.Range) switch
     {
         (StateRange.Keys(var from, var upTo), StateRange.Keys(var heldFrom, var heldUpTo)) =>

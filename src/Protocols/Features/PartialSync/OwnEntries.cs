@@ -5,26 +5,33 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Outbox of what was written here, until a state that is believed has it: a whole replica passes it on.</summary>
-/// <remarks>A peer that tells of an entry here alone would keep from the others all that is written on top: in the end they are sent that, too.</remarks>
+/// <summary>Outbox of a partial copy. It sends local entries to full replicas until a trusted snapshot includes them.</summary>
+/// <remarks>
+/// Retries also send received entries that a peer lacks. Otherwise a peer that sent an entry only to this node
+/// could keep all local writes that depend on that entry from reaching the other peers.
+/// </remarks>
 internal sealed class OwnEntries(PartContext context)
 {
-    /// <summary>Sends the peer what it has not been sent, some at a time.</summary>
+    /// <summary>Sends the next batch of local entries that the peer has not been sent yet.</summary>
     public void Pump(PartPeer peer) => Send(peer, context.Replica.OwnUncovered);
 
-    /// <summary>Sends the peer all of it once more, behind what it may stand on: the peer may have had no room, or not that.</summary>
+    /// <summary>
+    /// Resends the local entries, after any predecessors that the peer may lack. The peer may have dropped them for lack of capacity or predecessors.
+    /// </summary>
     public void SendAgain(PartPeer peer)
     {
         var own = context.Replica.OwnUncovered.Select(entry => entry.Hash).ToHashSet();
         var lacked = IsLackedBy(peer) ? LackedBy(peer, own) : context.Replica.OwnUncovered;
         peer.Given.ExceptWith(own);
-        if (lacked.All(entry => own.Contains(entry.Hash) || peer.Given.Contains(entry.Hash))) peer.Given.Clear();   // it has had its turn of all
+        // Every missing entry has been sent once, so start over.
+        if (lacked.All(entry => own.Contains(entry.Hash) || peer.Given.Contains(entry.Hash))) peer.Given.Clear();
         Send(peer, lacked);
     }
 
-    /// <summary>Whether a whole replica has not told that it has all that is here.</summary>
+    /// <summary>Returns true if the peer is a full replica whose announced frontier suggests that it lacks entries of this copy.</summary>
     public bool IsLackedBy(PartPeer peer) => peer is { IsPart: false, Announced.Count: > 0 } && !context.Replica.Frontier.All(peer.Announced.Contains)
-        && (context.Replica.OwnUncovered.Count > 0 || peer.Announced.All(context.Replica.Contains));   // who is ahead mostly has it
+        // A peer that is ahead usually has the entries already.
+        && (context.Replica.OwnUncovered.Count > 0 || peer.Announced.All(context.Replica.Contains));
 
     private List<Entry> LackedBy(PartPeer peer, HashSet<ContentHash> own)
     {

@@ -12,9 +12,9 @@ using Hhs.Model.States;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Binary format of <see cref="PartMessage"/>s.</summary>
+/// <summary>The binary format of a <see cref="PartMessage"/>.</summary>
 /// <remarks>
-/// Shape: <c>0x04 || kind || fields</c>. Numbers are varints; bytes and texts have their length before them. Source: docs/protocol/part-messages.md.
+/// Format: <c>0x04 || kind || fields</c>. Numbers are varints. Byte strings and texts are length-prefixed. Source: docs/protocol/part-messages.md.
 /// </remarks>
 internal static class PartCodec
 {
@@ -92,7 +92,7 @@ internal static class PartCodec
             Stands => TryNames(ref rest, PartMessage.TipsMax, out var tips) ? new PartMessage.Stands(Position.Of(tips)) : null,
             _ => null,
         };
-        if (rest.Length > 0) message = null;   // what is more than a message is none
+        if (rest.Length > 0) message = null;   // Trailing bytes make the message invalid.
         if (message is null) return false;
         why = default;
         return true;
@@ -136,7 +136,7 @@ internal static class PartCodec
     {
         if (!TryName(ref rest, out var state) || !TryBytes(ref rest, PartMessage.NameBytesMax, out byte[] name)) return null;
         if (!Utf8.IsValid(name)) return null;
-        ReadOnlyMemory<byte> ranges = rest.ToArray();   // the message is not kept
+        ReadOnlyMemory<byte> ranges = rest.ToArray();   // Copy the bytes, because the range outlives the message's buffer.
         if (!StateRange.TryTake(ref ranges, out var range) || range is StateRange.Keys(var from, var upTo) && from.Span.SequenceCompareTo(upTo.Span) > 0)
             return null;
         rest = rest[^ranges.Length..];
@@ -154,7 +154,7 @@ internal static class PartCodec
     private static PartMessage.Decline? ReadDecline(int number, ref ReadOnlySpan<byte> rest)
     {
         if (rest.Length == 0) return null;
-        var why = (DeclineReason)rest[0];   // one that is not known here says no, too
+        var why = (DeclineReason)rest[0];   // An unknown reason still counts as a refusal.
         rest = rest[1..];
         return new(number, why);
     }
@@ -198,7 +198,7 @@ internal static class PartCodec
         return true;
     }
 
-    /// <summary>No other message on a topic begins with it: JSON begins with a brace, packed entries with 1 to 3.</summary>
+    /// <summary>The first byte of every partial sync message. Other messages on a topic start with a brace (JSON) or with 1 to 3 (packed entries).</summary>
     public const byte FirstByte = 4;
 
     private const byte Follow = 1, Claim = 2, Ask = 3, Answer = 4, Decline = 5, Covers = 6, Covered = 7, Stands = 8, AskChanges = 9;

@@ -4,15 +4,15 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Shared state of the pieces of one <see cref="PartSync"/>: the present input's time, the peers, the effects gathered so far.</summary>
+/// <summary>The state that the components of one <see cref="PartSync"/> share: the current input's time, the peers, and the collected effects.</summary>
 internal sealed class PartContext(IPartReplica replica, IRandomSource random, SyncSettings settings) : MachineContext(random, settings)
 {
     public IPartReplica Replica { get; } = replica;
 
-    // Sorted, so that every choice among peers is the same in a replay.
+    // The peers are sorted, so that every choice between them is the same in a replay.
     public SortedDictionary<PeerId, PartPeer> Peers { get; } = [];
 
-    /// <summary>Something is known to be there that cannot be followed from the base: the next claim that has it is to be the base.</summary>
+    /// <summary>Whether known entries cannot be applied to the current base, so that a newer trusted snapshot must replace the base.</summary>
     public bool IsBehind { get; set; }
 
     public void Send(PartPeer to, PartMessage message)
@@ -27,7 +27,7 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
         SendBuffer(to);
     }
 
-    /// <summary>Sends entries, and how far we have come.</summary>
+    /// <summary>Sends entries together with this copy's frontier.</summary>
     public void SendNews(PartPeer to, IReadOnlyList<EntryText> entries)
     {
         EntriesWriter.News(Replica.Frontier, entries, Buffer());
@@ -47,7 +47,7 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
         Do(new SyncEffect.Misbehaved(peer.Id, why, charge));
     }
 
-    /// <summary>Charges the peer, and asks it for nothing for a while that grows.</summary>
+    /// <summary>Gives the peer penalty points, and suspends requests to it with exponential back-off.</summary>
     public void Fail(PartPeer peer, Reject why, int charge)
     {
         Charge(peer, why, charge);
@@ -55,7 +55,7 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
         WakeAt(Fetch, peer.NotBefore);
     }
 
-    /// <summary>Whether it may be asked for something.</summary>
+    /// <summary>Returns true if the peer may be sent a request: it is below the penalty limit and not in back-off.</summary>
     public bool IsAskable(PartPeer peer) => !IsShunned(peer) && peer.NotBefore <= Now;
 
     public bool IsShunned(PartPeer peer) => peer.Charged >= Settings.ChargeMax;

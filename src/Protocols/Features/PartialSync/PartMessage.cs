@@ -8,49 +8,53 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Messages between a node that holds a part of an object and one that has all of it.</summary>
-/// <remarks>Only to a peer whose hello says that it reads them. Source: docs/protocol/part-messages.md.</remarks>
+/// <summary>A partial sync message between a node with a partial copy of an object and a node with a full copy.</summary>
+/// <remarks>These messages are sent only to peers whose hello message announces support for them. Source: docs/protocol/part-messages.md.</remarks>
 internal abstract record PartMessage
 {
-    private PartMessage() { }   // closed: the kinds below are all there are
+    private PartMessage() { }   // The private constructor limits the messages to the nested types.
 
-    /// <summary>An answer: the proofs of a range, as <see cref="StateAnswer"/> writes them.</summary>
+    /// <summary>The response to a range request: the items and their proofs, in the format of <see cref="StateAnswer"/>.</summary>
     public sealed record Answer(int Number, ReadOnlyMemory<byte> Proofs) : PartMessage;
 
-    /// <summary>Asks for a range of a collection as it is in a state.</summary>
+    /// <summary>Requests a range of a collection from a snapshot.</summary>
     public sealed record Ask(int Number, ContentHash State, string Collection, StateRange Range) : PartMessage;
 
-    /// <summary>Asks what has changed of a range since an earlier version, of which the sender has it.</summary>
-    /// <remarks>The answer is that of <see cref="StateChanges"/>.</remarks>
+    /// <summary>Requests the changes to a range since an earlier version, for which the sender already has the range.</summary>
+    /// <remarks>The response has the format of <see cref="StateChanges"/>.</remarks>
     public sealed record AskChanges(int Number, ContentHash State, string Collection, StateRange Range, Position Since) : PartMessage;
 
-    /// <summary>What a version comes to, by the sender's own word.</summary>
+    /// <summary>Announces a snapshot of the object, signed by the sender.</summary>
     public sealed record Claim(StateClaim Said) : PartMessage;
 
-    /// <summary>An answer: of each entry that was asked about a bit, the first one's the lowest, that says whether the state has it in its history.</summary>
+    /// <summary>
+    /// The response to <see cref="Covers"/>. Each queried entry has one bit, lowest bit first, which is set if the snapshot includes the entry.
+    /// </summary>
     public sealed record Covered(int Number, ulong Entries) : PartMessage;
 
-    /// <summary>Asks which of some entries are in the history of a state.</summary>
+    /// <summary>Asks which of the given entries are in the history of a snapshot.</summary>
     public sealed record Covers(int Number, ContentHash State, IReadOnlyList<ContentHash> Entries) : PartMessage;
 
-    /// <summary>An answer: there will be no other.</summary>
+    /// <summary>Refuses a request. No other response follows.</summary>
     public sealed record Decline(int Number, DeclineReason Why) : PartMessage;
 
-    /// <summary>Asks for the sender's claim, and for each new one until the connection ends.</summary>
+    /// <summary>Subscribes to the receiver's signed snapshots: the current one, and each new one until the connection ends.</summary>
     public sealed record Follow : PartMessage;
 
-    /// <summary>The sender holds a part, and has followed the object up to these entries: it can be sent what stands on them, and asked for nothing.</summary>
+    /// <summary>
+    /// Announces that the sender has a partial copy with these heads. The sender accepts entries that descend from them, but serves no requests.
+    /// </summary>
     public sealed record Stands(Position Tips) : PartMessage;
 
-    /// <summary>Whether the bytes are such a message.</summary>
+    /// <summary>Returns true if the bytes start like a partial sync message.</summary>
     public static bool IsOne(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] == PartCodec.FirstByte;
 
-    /// <summary>Whether the bytes are an answer or a claim: for who holds a part, not for who is asked.</summary>
+    /// <summary>Returns true if the bytes are a response or a signed snapshot, which only the holder of a partial copy should receive.</summary>
     public static bool IsForPart(ReadOnlySpan<byte> message) => IsOne(message) && message.Length > 1 && PartCodec.IsForPart(message[1]);
 
-    /// <summary>Reads what a peer sent. Never throws.</summary>
+    /// <summary>Parses a received message. Returns false and the reason if the message is invalid. Never throws.</summary>
     /// <remarks>
-    /// Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>; of a claim <see cref="RejectCode.BadSignature"/>, too.
+    /// The errors are <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>, and <see cref="RejectCode.BadSignature"/> for a snapshot.
     /// </remarks>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out PartMessage? message, out Reject why) =>
         PartCodec.TryRead(bytes, out message, out why);
@@ -58,24 +62,24 @@ internal abstract record PartMessage
     /// <summary>Appends the message's bytes.</summary>
     public void Write(JsonBuffer to) => PartCodec.Write(this, to);
 
-    /// <summary>Most entries that one message asks about: each has a bit in the answer.</summary>
+    /// <summary>The maximum number of entries in a <see cref="Covers"/> request, because the response has one bit for each.</summary>
     public const int EntriesMax = 64;
 
-    /// <summary>Most bytes of an answer's proofs: the longest payload fits twice. More is declined.</summary>
+    /// <summary>The maximum size of a response's proofs, in bytes: twice the largest payload. A request that needs more is declined.</summary>
     public const int ProofBytesMax = 2 * Limits.PayloadBytesMax;
 
-    /// <summary>Longest name of a collection, in bytes: those of members and nested objects begin with ids.</summary>
+    /// <summary>The maximum length of a collection's name, in bytes. The names for objects in a space and for nested objects begin with ids.</summary>
     public const int NameBytesMax = StateLimits.KeyBytesMax;
 
-    /// <summary>Most tips of a <see cref="Stands"/>.</summary>
+    /// <summary>The maximum number of heads in a <see cref="Stands"/> message.</summary>
     public const int TipsMax = WireLimits.HashesMax;
 }
 
-/// <summary>Reasons for declining a question.</summary>
+/// <summary>The reason why a full replica declines a partial sync request.</summary>
 internal enum DeclineReason : byte
 {
-    /// <summary>The state is not kept, or not any more.</summary>
+    /// <summary>The peer does not have the snapshot, or no longer has it.</summary>
     NotKept,
-    /// <summary>What is asked for takes more than an answer can have.</summary>
+    /// <summary>The requested data exceeds the maximum size of a response.</summary>
     TooLong,
 }

@@ -6,55 +6,55 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>State of one peer that shows parts.</summary>
+/// <summary>The state that a partial copy tracks for one peer that supports partial sync.</summary>
 internal sealed class PartPeer(PeerId id, KeyId? keyId)
 {
     public PeerId Id { get; } = id;
 
-    /// <summary>The key that it has proven to have.</summary>
+    /// <summary>The key id that the peer proved in the handshake.</summary>
     public KeyId? KeyId { get; } = keyId;
 
-    /// <summary>When it got its place.</summary>
+    /// <summary>The time at which the peer got one of the limited peer slots.</summary>
     public TimeSpan JoinedAt { get; init; }
 
-    /// <summary>When it was last told that a part is here, and asked for its claims.</summary>
+    /// <summary>The time at which this node last sent the peer its heads and subscribed to the peer's snapshots.</summary>
     public TimeSpan GreetedAt { get; set; }
 
-    /// <summary>Holds a part as well: what it sends may be news, but it is asked for nothing.</summary>
+    /// <summary>Whether the peer has only a partial copy too. Such a peer may send new entries, but serves no requests.</summary>
     public bool IsPart { get; set; }
 
-    /// <summary>Its newest claim.</summary>
+    /// <summary>The peer's latest signed snapshot, or null if it has sent none.</summary>
     public StateClaim? Claim { get; private set; }
 
-    /// <summary>The root of what that claims.</summary>
+    /// <summary>The Merkle root of the peer's latest snapshot.</summary>
     public ContentHash ClaimRoot { get; private set; }
 
-    /// <summary>Roots of the states that it claimed lately, and has not declined to show.</summary>
+    /// <summary>The roots of the peer's recent snapshots that the peer has not declined to serve.</summary>
     public List<ContentHash> States { get; } = [];
 
-    /// <summary>The latest frontier that it told.</summary>
+    /// <summary>The latest frontier that the peer announced.</summary>
     public Position Announced { get; set; } = Position.Empty;
 
     public int Charged { get; set; }
 
     public int Failures { get; set; }
 
-    /// <summary>What it has had us do for nothing.</summary>
+    /// <summary>The budget for wasted work that this peer causes.</summary>
     public VainWork Vain { get; init; } = new();
 
-    /// <summary>Not asked for anything before this time.</summary>
+    /// <summary>The end of the back-off. The peer receives no request before this time.</summary>
     public TimeSpan NotBefore { get; set; }
 
-    /// <summary>Bytes sent and not drained.</summary>
+    /// <summary>The number of bytes queued for the peer that the connection has not sent yet.</summary>
     public int InFlight { get; set; }
 
-    /// <summary>How far it has been told that we have come.</summary>
+    /// <summary>The frontier that was last sent to the peer, or null if none was sent.</summary>
     public Position? Stood { get; set; }
 
-    /// <summary>Entries of our own that it has been sent.</summary>
+    /// <summary>The entries that have already been sent to the peer.</summary>
     public HashSet<ContentHash> Given { get; } = [];
 
-    /// <summary>When it is sent them again, or asked again for its claim, if that was in vain.</summary>
+    /// <summary>The time at which to resend unconfirmed entries and, if the peer has sent no usable snapshot, to subscribe again.</summary>
     public TimeSpan AgainAt { get; set; }
 
     public TimeSpan AgainAfter { get; set; }

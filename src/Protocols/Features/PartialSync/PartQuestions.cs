@@ -1,18 +1,18 @@
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Open questions of one peer about states.</summary>
+/// <summary>The pending partial sync requests of one peer.</summary>
 internal sealed class PartQuestions
 {
-    /// <summary>Those that wait until the peer has taken what it was sent before.</summary>
+    /// <summary>The requests that wait for an earlier request to finish, or for the peer's send buffer to drain.</summary>
     public Queue<PartMessage> Waiting { get; } = new();
 
-    /// <summary>How many the object has.</summary>
+    /// <summary>The number of requests that were passed to the object and are not answered yet.</summary>
     public int Asked { get; set; }
 
-    /// <summary>It is told of new claims.</summary>
+    /// <summary>Whether the peer has subscribed to new snapshots.</summary>
     public bool IsFollowing { get; set; }
 
-    /// <summary>The newest claim, which waits until the peer has taken what it was sent before.</summary>
+    /// <summary>The latest signed snapshot, while it waits for the peer's send buffer to drain. Null if none is pending.</summary>
     public PartMessage? ClaimOwed { get; set; }
 
     public int Count => Waiting.Count + Asked;

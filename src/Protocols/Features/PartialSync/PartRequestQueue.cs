@@ -4,13 +4,15 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Queue between peers that hold a part and the object that answers them: one question of a peer at a time, none while it does not read.</summary>
+/// <summary>
+/// Queue for the requests of peers with a partial copy. It passes one request per peer to the object at a time, and pauses under back-pressure.
+/// </summary>
 internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Server server)
 {
-    /// <summary>Takes in a message; what is wrong with it and how bad, or null.</summary>
+    /// <summary>Handles a received partial sync message. Returns the error and its penalty points, or null if the message is accepted.</summary>
     public (Reject Why, int Charge)? Arrived(SyncPeer peer, ReadOnlyMemory<byte> bytes)
     {
-        // Answers are read by who has asked: a claim's signature is not verified for nothing.
+        // Reject responses and snapshots before parsing them. This side never requested any, and verifying a signature would be wasted work.
         if (PartMessage.IsForPart(bytes.Span)) return (NotAsked, Penalties.Unexpected);
         if (!PartMessage.TryRead(bytes, out var message, out var why)) return (why, Penalties.Malformed);
         switch (message)
@@ -20,7 +22,8 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
                 peer.IsPart = peer.Questions.IsFollowing = false;
                 peer.Questions.Clear();
                 context.Do(new SyncEffect.PartAsked(peer.Id, message));
-                gossip.Tell(peer);   // what it was told before it may have had no use for
+                // The peer now has a full copy. Announce the frontier again, because the peer may have ignored earlier announcements.
+                gossip.Tell(peer);
                 break;
             case PartMessage.Stands(var tips):
                 peer.IsPart = true;
@@ -36,38 +39,39 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
         return null;
     }
 
-    /// <summary>The peer wants to be told of claims.</summary>
+    /// <summary>Subscribes the peer to new snapshots.</summary>
     public void Follow(SyncPeer peer)
     {
         peer.Questions.IsFollowing = true;
         context.Do(new SyncEffect.PartAsked(peer.Id, new PartMessage.Follow()));
     }
 
-    /// <summary>The peer, which holds a part, tells how far it has come: what stands on that can be sent to it.</summary>
-    /// <remarks>What it has and we lack is not asked for: it sends what it wrote itself, and the rest came from others.</remarks>
+    /// <summary>Records the heads of a peer's partial copy, so that the peer can be sent the entries that descend from them.</summary>
+    /// <remarks>Unknown heads are not requested, because the peer sends its own writes unasked, and got its other entries from other nodes.</remarks>
     public void Heard(SyncPeer peer, Position tips)
     {
         foreach (var tip in tips.Hashes) peer.Common.Add(tip);
         if (Position.Of([.. tips.Where(context.Replica.Contains)]) is { Count: > 0 } known) gossip.Heard(peer, known, isNews: false);
     }
 
-    /// <summary>The object has something to say to the peer.</summary>
+    /// <summary>Sends the object's response or new snapshot to the peer.</summary>
     public void Told(SyncPeer peer, PartMessage message, TimeSpan took)
     {
         if (message is PartMessage.Claim)
         {
-            peer.Questions.ClaimOwed = message;   // the newest is enough
+            peer.Questions.ClaimOwed = message;   // Only the latest snapshot needs to be sent.
             Pump(peer);
             return;
         }
-        if (peer.Questions.Asked > 0) peer.Questions.Asked--;   // it may have been asked before the peer lost its place
-        // A question has a hundred bytes, and may be about all that was written in a year. What its answer is long for is paid by reading that.
+        if (peer.Questions.Asked > 0) peer.Questions.Asked--;   // The count may be zero if the request was made before the peer lost its slot.
+        // A request of a hundred bytes can make the object scan a year of writes, so count the time taken as wasted work.
+        // Subtract the time for the response's size, because the peer pays for that by reading the response.
         int sent = context.IsShunned(peer) ? 0 : Send(peer, message);
         if (took > VainWork.Reading(sent)) peer.Vain.Spend(took - VainWork.Reading(sent), context.Now);
         Pump(peer);
     }
 
-    /// <summary>The peer may have room again.</summary>
+    /// <summary>Sends the pending snapshot and starts the peer's next request, if the peer's send buffer has capacity.</summary>
     public void Pump(SyncPeer peer)
     {
         var questions = peer.Questions;
@@ -77,7 +81,7 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
             questions.ClaimOwed = null;
             Send(peer, claim);
         }
-        // Nobody knows how long an answer is before it is here.
+        // Run one request at a time, because the size of a response is unknown until it is ready.
         if (questions.Asked > 0 || questions.Waiting.Count == 0) return;
         if (peer.Vain.IsOverdrawn(context.Now))
         {

@@ -9,28 +9,28 @@ using Hhs.Model.Types;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Server of an object's states: claims what the object comes to, and proves the ranges that peers ask for.</summary>
+/// <summary>Server side of partial sync. It builds and signs snapshots of an object, and answers range requests with proofs.</summary>
 /// <remarks>
-/// States are made only while somebody follows, each from the one before. It runs where the object does, since it reads its views. Source:
-/// docs/protocol/states.md#claims.
+/// Snapshots are built only while a peer is subscribed, each incrementally from the previous one.
+/// This class must run on the object's thread, because it reads the object's views. Source: docs/protocol/states.md#claims.
 /// </remarks>
-/// <param name="key">Who claims: the key that peers know this node by.</param>
+/// <param name="key">The key that signs the snapshots. It must be the key by which peers know this node.</param>
 internal sealed class PartServer(SecretKey key)
 {
     private readonly HashSet<PeerId> _followers = [];
-    private readonly List<(ContentHash Root, ObjectState State)> _states = [];   // the last used last
+    private readonly List<(ContentHash Root, ObjectState State)> _states = [];   // The cached snapshots, with the most recently used at the end.
     private ObjectState? _newest;
     private readonly JsonBuffer _buffer = new();
     private PartMessage.Claim? _claim;
-    private TimeSpan? _grewFirst;   // since the newest state
+    private TimeSpan? _grewFirst;   // The time of the first change since the latest snapshot, or null if there was none.
     private TimeSpan _grewLast;
     private TimeSpan _restsUntil, _took;
     private StateMaker? _making;
 
-    /// <summary>How many peers are told of each new claim.</summary>
+    /// <summary>The number of peers that have subscribed to new snapshots.</summary>
     public int Followers => _followers.Count;
 
-    /// <summary>When <see cref="TimePassed"/> is to be called; null if that is not needed.</summary>
+    /// <summary>The time at which to call <see cref="TimePassed"/>, or null if no call is needed.</summary>
     public TimeSpan? NextAt
     {
         get
@@ -43,12 +43,12 @@ internal sealed class PartServer(SecretKey key)
         }
     }
 
-    /// <summary>A peer has asked something; what is to be told to whom.</summary>
+    /// <summary>Handles a peer's request, and returns the messages to send with their recipients.</summary>
     /// <param name="of">The object.</param>
-    /// <param name="durable">What of it may be shown.</param>
-    /// <param name="peer">Who asks.</param>
-    /// <param name="message">What it asks.</param>
-    /// <param name="now">The time, as in every other call.</param>
+    /// <param name="durable">The durably stored version of the object. Only this version may be served.</param>
+    /// <param name="peer">The requesting peer.</param>
+    /// <param name="message">The request.</param>
+    /// <param name="now">The current time, on the same clock as in the other calls.</param>
     public IReadOnlyList<(PeerId To, PartMessage Message)> Asked(ReplicatedObject of, DagVersion durable, PeerId peer, PartMessage message, TimeSpan now)
     {
         switch (message)
@@ -57,11 +57,11 @@ internal sealed class PartServer(SecretKey key)
             case PartMessage.AskChanges ask: return [(peer, Answer(of, ask))];
             case PartMessage.Covers covers: return [(peer, Answer(of.Scope.Log, covers))];
             case PartMessage.Follow:
-                // While others follow, what is missing is about to be claimed for all of them.
+                // If other peers are subscribed, a snapshot with any missing changes is already scheduled for all subscribers.
                 bool isCurrent = _followers.Count > 0 || IsClaimed(of, durable);
                 _followers.Add(peer);
                 if (isCurrent) return _claim is null ? [] : [(peer, _claim)];
-                // Due at once, but for the rest: whoever comes and goes again and again must not have a state made each time.
+                // Make a snapshot due at once. The cooldown still applies, so a peer that keeps reconnecting cannot force a new snapshot each time.
                 if (_making is null) _grewFirst = now - LatestAfter;
                 return [];
             case PartMessage.Stands { Tips.Count: 0 }:
@@ -71,28 +71,30 @@ internal sealed class PartServer(SecretKey key)
         }
     }
 
-    /// <summary>The object has grown.</summary>
+    /// <summary>Records that the object has new entries, which makes a new snapshot due.</summary>
     public void Grew(TimeSpan now)
     {
         _grewFirst ??= now;
         _grewLast = now;
     }
 
-    /// <summary>A peer is gone.</summary>
+    /// <summary>Unsubscribes a peer.</summary>
     public void Left(PeerId peer)
     {
-        _followers.Remove(peer);   // what is being made stays: the next one who follows would have it begun anew
+        _followers.Remove(peer);   // Keep any unfinished snapshot, so that the next subscriber does not restart the work.
     }
 
-    /// <summary>Makes the new claim that is due, if one is, or goes on with it; what is to be told to whom.</summary>
+    /// <summary>
+    /// Starts or continues building a snapshot if one is due. Returns the messages that announce a finished snapshot, with their recipients.
+    /// </summary>
     public IReadOnlyList<(PeerId To, PartMessage Message)> TimePassed(ReplicatedObject of, DagVersion durable, TimeSpan now)
     {
         if (NextAt is not { } at || now < at) return [];
         return Renew(of, durable, now) ? ToAll(_claim) : [];
     }
 
-    /// <summary>Time that the last call took.</summary>
-    /// <remarks>A claim waits for ten times what the one before took, so that followers slow the object down by a tenth at most.</remarks>
+    /// <summary>Records how long the last call took.</summary>
+    /// <remarks>The next snapshot waits ten times as long as the previous one took, so that subscribers use at most a tenth of the object's time.</remarks>
     public void Took(TimeSpan time, TimeSpan now)
     {
         _took += time;
@@ -104,14 +106,14 @@ internal sealed class PartServer(SecretKey key)
     private IReadOnlyList<(PeerId To, PartMessage Message)> ToAll(PartMessage.Claim claim) =>
         [.. _followers.Order().Select(peer => (peer, (PartMessage)claim))];
 
-    // True if there is something new to tell.
+    // Does one step of building a snapshot. Returns true if a new signed snapshot is ready.
     [MemberNotNullWhen(true, nameof(_claim))]
     private bool Renew(ReplicatedObject of, DagVersion durable, TimeSpan now)
     {
         if (_making is null)
         {
             _grewFirst = null;
-            // Whoever does not know the type has nothing to claim: it would say that the object is empty.
+            // A node that does not know the object's type must sign no snapshot, because the snapshot would show the object as empty.
             if (!of.TellsState || durable.Tips.Length == 0 || IsClaimed(of, durable)) return false;
             _making = new(of, durable, _newest);
         }
@@ -122,13 +124,13 @@ internal sealed class PartServer(SecretKey key)
         catch (MissingDependencyException)
         {
             _making = null;
-            Grew(now + LatestAfter);   // another object is not here yet
+            Grew(now + LatestAfter);   // An object that this one depends on has not arrived, so retry later.
             return false;
         }
         var state = _making.State!;
         _making = null;
         _newest = state;
-        // Released nodes could not read it.
+        // Released versions cannot read a snapshot with this many heads.
         if (state.Head.Tips.Count > Limits.PrevEntryHashesMax) return false;
         _states.Add((state.Head.Root, state));
         if (_states.Count > StatesMax) _states.RemoveAt(0);
@@ -192,9 +194,9 @@ internal sealed class PartServer(SecretKey key)
         return found.State;
     }
 
-    private const int AnswerBytes = 128 << 10;   // the asker goes on from there
-    private const int ItemsAtATime = 8_192;   // what else is said to the object waits so long
-    private const int StatesMax = 4;   // those that somebody is taking a part of are used again and again, and stay
+    private const int AnswerBytes = 128 << 10;   // The requester fetches the rest of a larger range with further requests.
+    private const int ItemsAtATime = 8_192;   // The object handles no other message while it processes one batch.
+    private const int StatesMax = 4;   // Snapshots that are being downloaded are used often, so they stay in the cache.
 
     private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LatestAfter = TimeSpan.FromSeconds(2);

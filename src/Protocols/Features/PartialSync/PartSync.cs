@@ -7,11 +7,11 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Sync machine of a part, with the peers that have all of the object.</summary>
+/// <summary>State machine that syncs a partial copy of an object with peers that have a full copy.</summary>
 /// <remarks>
-/// In the place of a <see cref="TopicSync"/>, and as that one: inputs in, effects out, no clock, socket or thread. The part stands on a state that
-/// somebody claims and the owner believes (<see cref="BaseDownload"/>), and follows what is written on top of it (<see cref="BaseFollower"/>). Peers whose
-/// hello does not say that they know of parts hear nothing, so nobody takes it for a whole replica. Source: docs/sync.md#parts.
+/// It replaces <see cref="TopicSync"/> for partial copies, and likewise turns inputs into effects without a clock, socket or thread.
+/// <see cref="BaseDownload"/> downloads a signed snapshot that the owner trusts, and <see cref="BaseFollower"/> applies the later entries.
+/// Peers that do not announce support for partial sync receive no messages, so they cannot mistake this copy for a full one. Source: docs/sync.md#parts.
 /// </remarks>
 internal sealed class PartSync
 {
@@ -21,14 +21,14 @@ internal sealed class PartSync
     private readonly OwnEntries _own;
     private readonly IPartReplica _replica;
     private readonly SyncSettings _settings;
-    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];   // peers for which there is no room
+    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];   // The peers that wait for a free slot.
     private readonly OwedWork _owed;
 
-    /// <summary>Makes the machine of one part.</summary>
-    /// <param name="replica">The part.</param>
-    /// <param name="random">For ids of requests.</param>
-    /// <param name="settings">Bounds and paces.</param>
-    /// <param name="moveAfter">A base is left for a newer one when so many entries stand on it, or earlier if something cannot be followed.</param>
+    /// <summary>Creates the sync machine of one partial copy.</summary>
+    /// <param name="replica">The partial copy.</param>
+    /// <param name="random">The random source for request ids.</param>
+    /// <param name="settings">The limits and timeouts.</param>
+    /// <param name="moveAfter">The base is replaced when a snapshot has this many more entries, or earlier if an entry cannot be applied.</param>
     public PartSync(IPartReplica replica, IRandomSource random, SyncSettings settings, int moveAfter = 1_024)
     {
         (_replica, _settings, _owed) = (replica, settings, new(settings.PeersMax));
@@ -38,10 +38,10 @@ internal sealed class PartSync
         _own = new(_context);
     }
 
-    /// <summary>Number of peers that can show parts.</summary>
+    /// <summary>The number of active peers that support partial sync.</summary>
     public int Peers => _context.Peers.Count;
 
-    /// <summary>Who claims a state of the object, and is not believed.</summary>
+    /// <summary>The key ids of the peers whose signed snapshots are not trusted.</summary>
     public IReadOnlyList<KeyId> Doubted => [.. _context.Peers.Values
         .Select(peer => peer.Claim)
         .OfType<StateClaim>()
@@ -49,7 +49,7 @@ internal sealed class PartSync
         .Select(claim => claim.Author.KeyId)
         .Distinct()];
 
-    /// <summary>How far the part has come up with those who have all of the object and are believed.</summary>
+    /// <summary>The sync progress of the partial copy, relative to the trusted peers that have a full copy.</summary>
     public SyncProgress Progress
     {
         get
@@ -57,14 +57,14 @@ internal sealed class PartSync
             int has = _replica.Base?.Entries ?? 0;
             var whole = _context.Peers.Values.Where(peer => !peer.IsPart && !_context.IsShunned(peer)).ToList();
             var claims = whole.Select(peer => peer.Claim).OfType<StateClaim>().Where(_replica.Believes).ToList();
-            // Whoever has less than the base knows nothing that is to come here.
+            // A peer whose snapshot has no more entries than the base has nothing new for this copy.
             int behind = claims.Count(claim => claim.Head.Entries > has && !claim.Head.Tips.All(_replica.Contains));
             bool isUnderWay = _download.IsMoving || _follower.IsAsking || _context.IsBehind || _replica.IsLacking;
             return new(claims.Count, whole.Count(peer => peer.Claim is null), behind, 0, isUnderWay) { Untaken = _replica.OwnUncovered.Count };
         }
     }
 
-    /// <summary>Takes one input; answers what is to be done, in order.</summary>
+    /// <summary>Handles one input and returns the effects to perform, in order.</summary>
     public IReadOnlyList<SyncEffect> Advance(SyncInput input)
     {
         _context.Now = input.Now;
@@ -72,7 +72,7 @@ internal sealed class PartSync
         {
             case SyncInput.Awaited: _download.Hurry(); break;
             case SyncInput.Drained i:
-                // It may have been sent before the peer lost its place.
+                // The bytes may have been sent before the peer lost its slot, so do not go below zero.
                 if (_context.Peers.TryGetValue(i.Peer, out var drained)) drained.InFlight -= Math.Min(i.Bytes, drained.InFlight);
                 break;
             case SyncInput.EntriesAdmitted { Entries.Count: 0 }: if (_download.Moved()) OnMoved(); break;
@@ -85,10 +85,10 @@ internal sealed class PartSync
             case SyncInput.MessageArrived i:
                 if (_context.Peers.TryGetValue(i.Peer, out var peer) && !_context.IsShunned(peer)) OnMessage(peer, i.Message);
                 break;
-            case SyncInput.PartTold: break;   // a part answers nobody
+            case SyncInput.PartTold: break;   // A partial copy serves no requests.
             case SyncInput.PeerJoined i: OnJoined(i); break;
             case SyncInput.PeerLeft i: OnLeft(i); break;
-            case SyncInput.RetryDeferred: break;   // the next claim has what waits
+            case SyncInput.RetryDeferred: break;   // The next snapshot will include the deferred entries.
             case SyncInput.TimerFired i: OnTimer(i.Timer); break;
             default: throw new UnreachableException(input.GetType().Name);
         }
@@ -125,7 +125,7 @@ internal sealed class PartSync
         }
     }
 
-    // Whoever claims what is believed keeps its place. All others get one in turn, since nobody knows what they will claim.
+    // Rotates the peer slots. A peer with a trusted snapshot keeps its slot. The others take turns, because any of them may yet send a trusted snapshot.
     private void GiveTurns()
     {
         var idle = _context.Peers.Values.Where(peer => peer.JoinedAt + TurnFor <= _context.Now && !(peer.Claim is { } claim && _replica.Believes(claim)));
@@ -180,16 +180,16 @@ internal sealed class PartSync
             _context.WakeAt(PartContext.KeepAlive, peer.AgainAt);
         }
         if (timer.Kind != SyncTimerKind.Fetch) return;
-        // It runs out for the earliest of all that wait for it.
+        // All deadlines share this timer, and it fired for the earliest. Restart it for the others.
         if (_download.IsMoving || _follower.IsAsking) _context.WakeAt(PartContext.Fetch, _context.Now + _settings.StallTimeout);
         foreach (var peer in _context.Peers.Values) if (peer.NotBefore > _context.Now) _context.WakeAt(PartContext.Fetch, peer.NotBefore);
     }
 
-    // What was lost on its way, or came too early, is said again, ever more slowly while nothing comes of it.
+    // Resends messages that may have been lost or sent too early, with exponential back-off.
     private void KeepUp(PartPeer peer)
     {
-        if (peer.Charged > 0) peer.Charged--;   // lost answers over days must not add up to a liar
-        _own.SendAgain(peer);   // first, since it needs the peer to have taken what it was sent
+        if (peer.Charged > 0) peer.Charged--;   // Penalty points decay, so that occasional lost responses over days do not get an honest peer banned.
+        _own.SendAgain(peer);   // Do this first, because entries are sent only while the peer's send buffer is empty.
         if (HasNoClaim(peer)) Greet(peer);
         else if (!_replica.Frontier.Equals(peer.Stood)) Stand(peer);
         peer.AgainAfter = Backoff.Next(peer.AgainAfter, AgainAfterMax);
@@ -198,7 +198,7 @@ internal sealed class PartSync
 
     private static bool HasNoClaim(PartPeer peer) => peer.Claim is null || !peer.States.Contains(peer.ClaimRoot);
 
-    // It is told both again, since it may have had no place for us, and heard neither.
+    // Sends both the heads and the subscription, because a peer that had no slot for this node has ignored both.
     private void Greet(PartPeer peer)
     {
         peer.GreetedAt = _context.Now;
@@ -226,9 +226,9 @@ internal sealed class PartSync
         if (PartMessage.IsOne(bytes.Span)) OnPart(peer, bytes);
         else if (EntriesMessage.IsOne(bytes.Span)) OnEntries(peer, bytes);
         else if (!SyncMessage.TryDecode(bytes.Span, out var message, out var why)) Charge(peer, why, Penalties.Malformed);
-        // Requests are not answered: nobody waits for an answer of who has told that it holds a part only.
+        // Requests are ignored, because peers expect no response from a node that has announced a partial copy.
         else if (message is SyncMessage.NewFrontier told && told.DagId == _replica.Id) _follower.Heard(peer, told.Frontier, [], _download.IsMoving);
-        // It has a place for us by now, and may not have it for long.
+        // An ordinary sync message shows that the peer has a slot for this node now. If its snapshot is missing, subscribe again before the slot is lost.
         if (PartMessage.IsOne(bytes.Span) || peer.IsPart || !HasNoClaim(peer) || _context.IsShunned(peer)) return;
         if (_context.Now - peer.GreetedAt >= FirstAgainAfter) Greet(peer);
     }
@@ -237,7 +237,7 @@ internal sealed class PartSync
     {
         if (!PartMessage.TryRead(bytes, out var message, out var why))
         {
-            _download.Left(peer);   // it may have been the answer
+            _download.Left(peer);   // The unreadable message may have been the pending response.
             _context.Fail(peer, why, Penalties.Malformed);
             return;
         }
@@ -249,7 +249,8 @@ internal sealed class PartSync
                 _follower.Claimed(peer);
                 break;
             case PartMessage.Covered m: _download.Answered(peer, m.Number, m); break;
-            case PartMessage.Ask or PartMessage.AskChanges or PartMessage.Covers or PartMessage.Follow: break;   // another part, which hears no claim from us
+            // The sender is another partial copy, and this node has no snapshots to serve.
+            case PartMessage.Ask or PartMessage.AskChanges or PartMessage.Covers or PartMessage.Follow: break;
             case PartMessage.Decline m: _download.Answered(peer, m.Number, m); break;
             case PartMessage.Stands m: peer.IsPart = m.Tips.Count > 0; break;
             default: throw new UnreachableException(message.GetType().Name);
@@ -262,7 +263,7 @@ internal sealed class PartSync
         if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) Charge(peer, why, Penalties.Malformed);
         else if (message.Kind == EntriesMessage.Answer) _follower.Answered(peer, message, _download.IsMoving);
         else if (message.Kind == EntriesMessage.News && peer.Vain.IsOverdrawn(_context.Now))
-            _context.IsBehind = true;   // the next claim has what is good in it
+            _context.IsBehind = true;   // Drop the entries. The next snapshot will include the valid ones.
         else if (message.Kind == EntriesMessage.News)
         {
             if (message.TryRead(out var entries, out var frontier, out why)) _follower.Heard(peer, frontier, entries, _download.IsMoving);
@@ -283,7 +284,8 @@ internal sealed class PartSync
         _follower.Left(peer);
     }
 
-    private static readonly TimeSpan FirstAgainAfter = TimeSpan.FromSeconds(5);   // it may have been about to open the object
+    // The first retry is early, because the peer may have been about to open the object.
+    private static readonly TimeSpan FirstAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AgainAfterMax = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan TurnFor = TimeSpan.FromSeconds(10);   // it may have to make its first claim
+    private static readonly TimeSpan TurnFor = TimeSpan.FromSeconds(10);   // A peer may need this long to build its first snapshot.
 }

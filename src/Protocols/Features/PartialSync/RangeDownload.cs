@@ -4,14 +4,14 @@ using Hhs.Model.States;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Download of one range: collects the proven items that peers show until it is complete.</summary>
+/// <summary>The download of one range of a snapshot. It collects verified items from peers until the range is complete.</summary>
 internal sealed class RangeDownload
 {
     private readonly WantedRange _wanted;
     private readonly List<StateItem> _items = [];
     private readonly ReadOnlyMemory<byte> _upToKey;
-    private ReadOnlyMemory<byte> _fromKey;   // of a range of keys, what comes next
-    private long _from, _end;   // of any other, the places
+    private ReadOnlyMemory<byte> _fromKey;   // For a range of keys, the next key to request.
+    private long _from, _end;   // For other ranges, the next position to request and the end position.
     private int _before = -1, _size;
 
     public RangeDownload(WantedRange wanted)
@@ -21,25 +21,25 @@ internal sealed class RangeDownload
         if (wanted.Range is StateRange.Places places) (_from, _end) = (places.Skip, (long)places.Skip + places.Take);
     }
 
-    /// <summary>Whether all of it is here.</summary>
+    /// <summary>Whether the range is complete.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>Length of the keys and values so far.</summary>
+    /// <summary>The total size of the keys and values received so far, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>What is to be asked for next.</summary>
+    /// <summary>The remaining range to request.</summary>
     public StateRange Next => _wanted.Range switch
     {
         StateRange.Keys => new StateRange.Keys(_fromKey, _upToKey),
-        StateRange.Last last when _before < 0 => last,   // how many there are is not known yet
+        StateRange.Last last when _before < 0 => last,   // The size of the collection is not known yet.
         _ => new StateRange.Places((int)_from, (int)Math.Min(_end - _from, int.MaxValue)),
     };
 
-    /// <summary>All of it.</summary>
+    /// <summary>The downloaded range. Throws if the range is incomplete.</summary>
     public HeldRange Result => IsWhole
         ? new(_wanted.Collection, _wanted.Range, _items, _before, _size) : throw new InvalidOperationException("a piece is missing");
 
-    /// <summary>Takes what was shown when <see cref="Next"/> was asked for; false if that does not begin there, or has nothing of it.</summary>
+    /// <summary>Adds the response to a request for <see cref="Next"/>. Returns false if the response starts too late or makes no progress.</summary>
     public bool TryTake(ProvenRange shown, out Reject why)
     {
         int had = _items.Count;
@@ -49,7 +49,7 @@ internal sealed class RangeDownload
         why = new(RejectCode.UnexpectedMessage, "shows something else than was asked for");
         if (!fits || (!IsWhole && _items.Count == had))
         {
-            if (had == 0) _before = -1;   // somebody else may show where it begins
+            if (had == 0) _before = -1;   // Let another peer's response determine the start position.
             return false;
         }
         why = default;
@@ -89,7 +89,7 @@ internal sealed class RangeDownload
             if (after > _from && place < end)
             {
                 if (item.Value is not { } value) break;
-                if (_items.Count == 0) _before = (int)place;   // a run of text may begin before the range
+                if (_items.Count == 0) _before = (int)place;   // A run of text may begin before the range.
                 Add(item, value);
                 _from = after;
             }
@@ -105,7 +105,7 @@ internal sealed class RangeDownload
         Bytes += item.Key.Length + value.Length;
     }
 
-    // The least key above another; false if there is none.
+    // Computes the smallest key that is greater than the given key. Returns false if there is none.
     private static bool TryNext(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> next)
     {
         next = default;

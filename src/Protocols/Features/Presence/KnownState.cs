@@ -4,7 +4,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>The state that counts of one session of an object.</summary>
+/// <summary>The latest known presence state of one session in an object.</summary>
 internal sealed class KnownState
 {
     private Present? _read;
@@ -16,28 +16,28 @@ internal sealed class KnownState
 
     public long When { get; private set; }
 
-    /// <summary>Empty for "gone".</summary>
+    /// <summary>The encoded value. Empty means that the session has left.</summary>
     public byte[] Value { get; private set; } = [];
 
-    /// <summary>When its age was 0, by the clock here.</summary>
+    /// <summary>The local time at which the state had age zero.</summary>
     public TimeSpan SaidAt { get; set; }
 
-    /// <summary>The link that brought it; null while a speaker of this node has the session.</summary>
+    /// <summary>The link whose memory share holds this state. Null while a local speaker owns the session.</summary>
     public Seat? From { get; set; }
 
-    /// <summary>The speaker of this node that has the session.</summary>
+    /// <summary>The local speaker that owns the session, or null for any other session.</summary>
     public Speaker? Speaker { get; set; }
 
-    /// <summary>The link that told of its last change, and is not sent that.</summary>
+    /// <summary>The link that delivered the last change. The change is not sent back to that link.</summary>
     public Seat? Teller { get; set; }
 
-    /// <summary>Number of its last change, among those of the room.</summary>
+    /// <summary>The sequence number of the state's last change, counted per room.</summary>
     public long Change { get; set; }
 
-    /// <summary>Its place among the room's changes. It has none while it is not to be sent.</summary>
+    /// <summary>The state's node in the room's change list. The node is not in the list while the state must not be sent.</summary>
     public LinkedListNode<KnownState> InRoom { get; }
 
-    /// <summary>Its place among all that one link has brought.</summary>
+    /// <summary>The state's node in the list of states received from one link.</summary>
     public LinkedListNode<KnownState> InShare { get; }
 
     public int Cost => Value.Length + PresenceLimits.StateCost;
@@ -50,7 +50,9 @@ internal sealed class KnownState
 
     public PresenceState ToSend(TimeSpan now) => new(Session, When, (byte)(now - SaidAt).TotalSeconds, Value);
 
-    /// <summary>The session as it is shown; null if it is not. Only a node that watches reads values.</summary>
+    /// <summary>
+    /// Returns the session as watchers see it, or null if it is absent or unreadable. The value is decoded lazily, so only watching nodes decode it.
+    /// </summary>
     public Present? Shown(ContentHash id, PresenceKeys? keys, TimeSpan now)
     {
         if (Speaker is not null) return Speaker.Shown;
@@ -62,6 +64,6 @@ internal sealed class KnownState
         return map.Equals(_read?.Value) ? _read : _read = new(Session, null, map);
     }
 
-    /// <summary>The keys have changed.</summary>
+    /// <summary>Invalidates the cached decoded value, because the encryption keys have changed.</summary>
     public void ReadAgain() => _isRead = false;
 }

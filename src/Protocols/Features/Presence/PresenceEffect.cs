@@ -3,26 +3,28 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>Instruction of a <see cref="PresenceMachine"/> to whoever runs it. A link is whatever the driver has named it by.</summary>
+/// <summary>
+/// An action that a <see cref="PresenceMachine"/> asks its driver to perform. A link is any object by which the driver identifies a connection.
+/// </summary>
 internal abstract record PresenceEffect
 {
-    private PresenceEffect() { }   // closed: an effect is one of those below
+    private PresenceEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>Come back with <see cref="PresenceMachine.TimerFired"/> after that time; what was armed before is void.</summary>
+    /// <summary>Call <see cref="PresenceMachine.TimerFired"/> after the given time. This replaces any earlier timer.</summary>
     public sealed record ArmTimer(TimeSpan After) : PresenceEffect;
 
-    /// <summary>The peer did something wrong.</summary>
+    /// <summary>Give the peer penalty points for misbehaving.</summary>
     public sealed record Charge(object Link, Reject Why) : PresenceEffect;
 
-    /// <summary>The machine has forgotten the object and its links.</summary>
+    /// <summary>The machine has stopped tracking the object and its links.</summary>
     public sealed record Closed(ContentHash Object) : PresenceEffect;
 
-    /// <summary>Come back with <see cref="PresenceMachine.Joined"/> for each link of the object that takes presence, also for later ones.</summary>
+    /// <summary>Call <see cref="PresenceMachine.Joined"/> for each current and future link that syncs the object and supports presence.</summary>
     public sealed record Opened(ContentHash Object) : PresenceEffect;
 
-    /// <summary>Send these, and come back with <see cref="PresenceMachine.Drained"/> when they have left.</summary>
+    /// <summary>Send these frames, and call <see cref="PresenceMachine.Drained"/> once they are sent.</summary>
     public sealed record Send(object Link, IReadOnlyList<PresenceFrame> Frames) : PresenceEffect;
 
-    /// <summary>Tell a watcher who is there.</summary>
+    /// <summary>Pass the list of present sessions to a watcher.</summary>
     public sealed record Show(IPresenceWatcher Watcher, IReadOnlyList<Present> People) : PresenceEffect;
 }

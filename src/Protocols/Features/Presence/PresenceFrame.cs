@@ -5,14 +5,16 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>Presence frame: states of some sessions of one object.</summary>
+/// <summary>A presence frame, which carries the states of some sessions of one object.</summary>
 /// <remarks>
-/// Shape: the object's id (32 bytes), then one state or more: session (16), when (6), age (1), length (2), value. Numbers are big-endian.
+/// Format: the object's id (32 bytes), then one or more states: session (16), timestamp (6), age (1), length (2), value. Numbers are big-endian.
 /// Source: docs/protocol/presence.md.
 /// </remarks>
 internal sealed record PresenceFrame(ContentHash Object, IReadOnlyList<PresenceState> States)
 {
-    /// <summary>Reads what a peer sent. Never throws. The values are slices of the bytes.</summary>
+    /// <summary>
+    /// Parses a received frame. Returns false and the reason if the frame is invalid, and never throws. The values are slices of the input.
+    /// </summary>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out PresenceFrame? frame, out Reject why)
     {
         frame = null;
@@ -49,7 +51,7 @@ internal sealed record PresenceFrame(ContentHash Object, IReadOnlyList<PresenceS
         return bytes;
     }
 
-    /// <summary>Session and time of a state, as a frame has them. A sealed value is bound to these.</summary>
+    /// <summary>Returns a state's session and timestamp, encoded as in a frame. An encrypted value is bound to these bytes.</summary>
     public static byte[] NameOf(PresenceSession session, long when)
     {
         byte[] name = new byte[AgeAt];
@@ -69,11 +71,11 @@ internal sealed record PresenceFrame(ContentHash Object, IReadOnlyList<PresenceS
     private const int AgeAt = PresenceSession.Length + 6, LengthAt = AgeAt + 1;
 }
 
-/// <summary>State of a session, as a frame has it.</summary>
-/// <param name="Session">Whose it is.</param>
-/// <param name="When">When it was said, in milliseconds since 1970. It only orders the states of one session, so clocks need not agree.</param>
-/// <param name="Age">Seconds since then, as far as the sender knows.</param>
-/// <param name="Value">A map in JSON, sealed in private objects; empty for "gone".</param>
+/// <summary>The state of one session in a presence frame.</summary>
+/// <param name="Session">The session.</param>
+/// <param name="When">The timestamp, in milliseconds since 1970. It only orders the states of one session, so clocks need not agree.</param>
+/// <param name="Age">The seconds since the state was published, as estimated by the sender.</param>
+/// <param name="Value">A JSON map, encrypted in private objects. Empty means that the session has left.</param>
 internal readonly record struct PresenceState(PresenceSession Session, long When, byte Age, ReadOnlyMemory<byte> Value)
 {
     public int Length => HeadBytes + Value.Length;
@@ -81,7 +83,7 @@ internal readonly record struct PresenceState(PresenceSession Session, long When
     public const int HeadBytes = PresenceSession.Length + 9;
 }
 
-/// <summary>Session of presence: 16 random bytes for each page or handle that shows itself.</summary>
+/// <summary>The id of a presence session: 16 random bytes for each page or handle that publishes its presence.</summary>
 internal readonly record struct PresenceSession(ulong High, ulong Low)
 {
     public static PresenceSession Make(IRandomSource random)

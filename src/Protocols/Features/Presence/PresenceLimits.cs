@@ -2,60 +2,62 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>Bounds and paces of presence. Source: docs/protocol/presence.md.</summary>
+/// <summary>Limits and intervals of the presence protocol. Source: docs/protocol/presence.md.</summary>
 internal static class PresenceLimits
 {
-    /// <summary>Longest value as JSON. A longer one is refused, or not shown.</summary>
+    /// <summary>The maximum size of a value as JSON, in bytes. A longer local value is rejected, and a longer received value is not shown.</summary>
     public const int JsonBytesMax = PresenceKeys.JsonBytesMax;
 
-    /// <summary>Longest value in a frame, which may be sealed. A longer one makes the frame malformed.</summary>
+    /// <summary>The maximum size of a possibly encrypted value in a frame, in bytes. A longer value makes the frame invalid.</summary>
     public const int ValueBytesMax = PresenceKeys.ValueBytesMax;
 
-    /// <summary>Longest frame, and the most that a link is sent in one turn.</summary>
+    /// <summary>The maximum size of a frame, and of one batch of frames to a link, in bytes.</summary>
     public const int FrameBytesMax = 64 << 10;
 
-    /// <summary>Sessions of one object. Beyond that, the link that brought most makes room.</summary>
+    /// <summary>The maximum number of sessions per object. At the limit, a state of the link that supplied the most is evicted.</summary>
     public const int SessionsMax = 1024;
 
-    /// <summary>Bytes of all states that links have brought. Beyond that, the link that brought most makes room.</summary>
+    /// <summary>The maximum total size of the received states, in bytes. At the limit, states of the link that supplied the most are evicted.</summary>
     public const int BytesMax = 16 << 20;
 
-    /// <summary>Bytes that a state counts for beside its value.</summary>
+    /// <summary>The memory overhead that is counted for a state in addition to its value, in bytes.</summary>
     public const int StateCost = 256;
 
-    /// <summary>States that a link may bring at once, and again in 5 seconds. Further frames are dropped and charged.</summary>
+    /// <summary>The number of states that a link may deliver in a burst, and then per 5 seconds. Further frames are dropped and penalized.</summary>
     public const int HeardMax = 3000;
 
-    /// <summary>States that a link is sent at once. With <see cref="SendEach"/>, it keeps whoever passes on a flood from being charged for it.</summary>
+    /// <summary>
+    /// The number of states sent to a link in a burst. With <see cref="SendEach"/>, this keeps a node that forwards a flood below the receiver's limit.
+    /// </summary>
     public const int SentMax = 1100;
 
-    /// <summary>Charge for a malformed frame, and for each second of a flood.</summary>
+    /// <summary>The penalty points for a malformed frame, and for each second of a flood.</summary>
     public const int Charge = 10;
 
     public static readonly TimeSpan HearEach = TimeSpan.FromSeconds(5) / HeardMax;
     public static readonly TimeSpan SendEach = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>Least pause between two turns of a link.</summary>
+    /// <summary>The minimum interval between two batches of frames to a link.</summary>
     public static readonly TimeSpan TurnPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Least pause between two states of a session.</summary>
+    /// <summary>The minimum interval between two states of a session.</summary>
     public static readonly TimeSpan SayPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The same in a private object, since the pauses between keystrokes tell words.</summary>
+    /// <summary>The minimum interval between two states of a session in a private object. It is longer because keystroke timing can reveal words.</summary>
     public static readonly TimeSpan PrivateSayPause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The same for each session that is shown, so that a crowd says no more than 20 people do.</summary>
+    /// <summary>The minimum interval between a session's states, per present session. So a large group sends no more states than 20 people do.</summary>
     public static readonly TimeSpan SayPauseForEach = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>A session says its state at least so often.</summary>
+    /// <summary>The maximum interval between two states of a session.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
-    /// <summary>Age that a state gets when its link ends. Its session has the time until <see cref="EndAge"/> to say it anew.</summary>
+    /// <summary>The age that a state is given when its link closes. The session then has until <see cref="EndAge"/> to publish a new state.</summary>
     public static readonly TimeSpan DoubtAge = TimeSpan.FromSeconds(35);
 
-    /// <summary>Age from which a state is neither shown nor sent.</summary>
+    /// <summary>The age at which a state expires, and is neither shown nor sent any more.</summary>
     public static readonly TimeSpan EndAge = TimeSpan.FromSeconds(40);
 
-    /// <summary>How long an ended session is remembered, so that no earlier state brings it back.</summary>
+    /// <summary>How long an expired session is remembered, so that an older state cannot bring it back.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 }

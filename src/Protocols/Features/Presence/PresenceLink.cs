@@ -2,8 +2,8 @@ using Hhs.Protocols.Bounds;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>A connection, as presence sees it: its paces, its share of the memory, and the objects that have news for it.</summary>
-/// <param name="name">What the driver names it by.</param>
+/// <summary>The presence state of one connection: its rate limits, its share of the memory, and the objects with unsent changes.</summary>
+/// <param name="name">The object by which the driver identifies the connection.</param>
 internal sealed class PresenceLink(object name)
 {
     private readonly Pace _heard = new(PresenceLimits.HearEach * PresenceLimits.HeardMax);
@@ -13,25 +13,25 @@ internal sealed class PresenceLink(object name)
 
     public object Name => name;
 
-    /// <summary>Number of rooms in which it has a seat.</summary>
+    /// <summary>The number of rooms (objects) that this link has joined.</summary>
     public int Seats { get; set; }
 
-    /// <summary>The states that it has brought, the oldest first.</summary>
+    /// <summary>The stored states that this link delivered, oldest first.</summary>
     public LinkedList<KnownState> Share { get; } = new();
 
     public int ShareBytes { get; set; }
 
-    /// <summary>Whether frames have yet to leave.</summary>
+    /// <summary>Whether the last batch of frames is still being sent.</summary>
     public bool IsSending { get; set; }
 
-    /// <summary>Whether it waits for its turn.</summary>
+    /// <summary>Whether the link is queued for its next batch.</summary>
     public bool IsWaiting { get; set; }
 
     public bool IsBehind => _behind.Count > 0;
 
     public TimeSpan TurnAt => _turnAt > _sent.NextAt ? _turnAt : _sent.NextAt;
 
-    /// <summary>Counts states that it brings; false if it has brought too many.</summary>
+    /// <summary>Counts received states against the rate limit. Returns false if the link has exceeded the limit.</summary>
     public bool TryHear(int states, TimeSpan now)
     {
         if (_heard.IsOverdrawn(now)) return false;
@@ -39,7 +39,9 @@ internal sealed class PresenceLink(object name)
         return true;
     }
 
-    /// <summary>Whether a flood is charged now. Once a second is enough: the frames that an honest link held back come all at once.</summary>
+    /// <summary>
+    /// Returns true if a flood should be penalized now. This happens at most once a second, because an honest link's delayed frames can arrive all at once.
+    /// </summary>
     public bool TryCharge(TimeSpan now)
     {
         if (now < _chargeAt) return false;
@@ -47,7 +49,7 @@ internal sealed class PresenceLink(object name)
         return true;
     }
 
-    /// <summary>A room may have news for it.</summary>
+    /// <summary>Records that a room may have changes to send to this link.</summary>
     public void FallBehind(Seat seat)
     {
         if (seat.IsBehind) return;
@@ -55,7 +57,9 @@ internal sealed class PresenceLink(object name)
         _behind.Enqueue(seat);
     }
 
-    /// <summary>The frames of its turn. A room that has more to say goes to the end of the queue, so that a crowd holds up no other object.</summary>
+    /// <summary>
+    /// Returns the next batch of frames. A room with more changes moves to the end of the queue, so that a busy object does not delay the others.
+    /// </summary>
     public List<PresenceFrame> TakeTurn(TimeSpan now)
     {
         List<PresenceFrame> frames = [];
@@ -77,7 +81,7 @@ internal sealed class PresenceLink(object name)
         }
         if (frames.Count == 0) return frames;
         _sent.Spend(PresenceLimits.SendEach * (TurnStatesMax - statesLeft), now);
-        // Links that are due at about the same time share one timer.
+        // Round the time up, so that links that are due at about the same time share one timer.
         _turnAt = TimeSpan.FromTicks(((now + PresenceLimits.TurnPause).Ticks + GrainTicks - 1) / GrainTicks * GrainTicks);
         IsSending = true;
         return frames;
@@ -87,17 +91,17 @@ internal sealed class PresenceLink(object name)
     private const long GrainTicks = 10 * TimeSpan.TicksPerMillisecond;
 }
 
-/// <summary>A link in one room.</summary>
+/// <summary>The membership of one link in one room.</summary>
 internal sealed class Seat(Room room, PresenceLink link)
 {
     public Room Room => room;
 
     public PresenceLink Link => link;
 
-    /// <summary>Number of the room's last change that the link was sent. That is all that is kept for a slow link: nothing queues.</summary>
+    /// <summary>The sequence number of the room's last change that was sent to the link. A slow link needs only this cursor, and no queue.</summary>
     public long Sent { get; set; }
 
-    /// <summary>How many of the room's states it has brought.</summary>
+    /// <summary>The number of the room's stored states that this link delivered.</summary>
     public int Brought { get; set; }
 
     public bool IsBehind { get; set; }

@@ -7,18 +7,24 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>Presence of a whole node: who is there in each object, what is passed on, and when.</summary>
+/// <summary>State machine for the presence of a whole node. It tracks the sessions in each object, and decides which states to forward and when.</summary>
 /// <remarks>
-/// Each session floods its latest state through the links of the object, and repeats it as a heartbeat. A state that is not renewed ages, and ends.
-/// When a link ends, the states that came by it are doubted: they get an age close to the end, and that is flooded, too. A session that is still there
-/// hears the doubt by another way, and speaks anew. So nobody needs to know routes, and nobody stays behind as a ghost.
 /// <para>
-/// No clock, socket or thread in here: each method takes an input and the time, and effects come out of <see cref="TryTake"/>.
-/// It knows only the objects in which somebody speaks or watches. Source: docs/protocol/presence.md.
+/// A room holds the presence of one object. A link is a connection to a peer. A speaker is a local page or handle that publishes a state.
+/// Each session floods its latest state over the object's links, and repeats it as a heartbeat. A state that is not renewed expires.
+/// </para>
+/// <para>
+/// When a link closes, the states received over it get an age close to expiry. This aged copy, called a doubt, is flooded too.
+/// A session that is still connected receives the doubt over another route, and publishes a new state.
+/// So nodes need no routing tables, and disconnected sessions disappear quickly.
+/// </para>
+/// <para>
+/// This class uses no clock, socket or thread. Each method takes an input and the current time, and <see cref="TryTake"/> returns the effects.
+/// It tracks only the objects that have states or watchers. Source: docs/protocol/presence.md.
 /// </para>
 /// </remarks>
-/// <param name="random">For sessions and nonces.</param>
-/// <param name="timeAtZero">The date at which the time that inputs come with was zero.</param>
+/// <param name="random">The random source for session ids and nonces.</param>
+/// <param name="timeAtZero">The date and time that corresponds to an input time of zero.</param>
 internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeAtZero)
 {
     private readonly Dictionary<ContentHash, Room> _rooms = [];
@@ -29,13 +35,13 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     private readonly Queue<PresenceEffect> _effects = new();
     private TimeSpan _now, _speakAt = Never, _sweepAt = Never, _armedFor = Never;
 
-    /// <summary>Total size of the states that are not of this node's speakers.</summary>
+    /// <summary>The total size of the stored states in bytes, without those of local speakers.</summary>
     public int Bytes { get; private set; }
 
-    /// <summary>The next thing to do; false when there is none.</summary>
+    /// <summary>Takes the next effect to perform. Returns false if there is none.</summary>
     public bool TryTake([MaybeNullWhen(false)] out PresenceEffect effect) => _effects.TryDequeue(out effect);
 
-    /// <summary>A page or handle of this node asks for something.</summary>
+    /// <summary>Handles a request from a local page or handle.</summary>
     public void Asked(PresenceRequest request, TimeSpan now)
     {
         _now = now;
@@ -50,7 +56,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         });
     }
 
-    /// <summary>A link that takes presence takes part in an object. Harmless if it is said twice, or of an object that is not open.</summary>
+    /// <summary>Adds a link that supports presence to an object. Does nothing if the link was already added or the object is not tracked.</summary>
     public void Joined(object link, ContentHash id, TimeSpan now)
     {
         _now = now;
@@ -59,7 +65,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         Finish(room);
     }
 
-    /// <summary>A link takes part in an object no more, or has ended.</summary>
+    /// <summary>Removes a link from an object, because the link has closed or has stopped syncing the object.</summary>
     public void Left(object link, ContentHash id, TimeSpan now)
     {
         _now = now;
@@ -71,7 +77,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
             Hold(state, room.Departed);
             if (!state.IsThere(now)) continue;
             if (now - state.SaidAt < PresenceLimits.DoubtAge) state.SaidAt = now - PresenceLimits.DoubtAge;
-            // A page that loses its only link knows nothing about the others. It would make a whole crowd speak anew when it comes back.
+            // A page that loses its only link does not forward its doubts. They would make every other session publish again when the page reconnects.
             if (room.Seats.Count == 0) room.Withhold(state);
             else room.PassOn(state, null);
         }
@@ -79,7 +85,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         Finish(room);
     }
 
-    /// <summary>A frame has come by a link that takes part in its object. Nothing of its memory is kept.</summary>
+    /// <summary>Handles a frame from a link that syncs the frame's object. Values are copied, so the caller may reuse the frame's buffer.</summary>
     public void Heard(object link, PresenceFrame frame, TimeSpan now)
     {
         _now = now;
@@ -96,7 +102,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         Finish(room);
     }
 
-    /// <summary>The frames of a link's last turn have left.</summary>
+    /// <summary>Records that a link's last batch of frames has been sent.</summary>
     public void Drained(object link, TimeSpan now)
     {
         _now = now;
@@ -123,7 +129,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         if (!room.Speakers.TryGetValue(name, out var speaker))
         {
             _speakers.Add(speaker = room.Speakers[name] = new(room, name));
-            // A page keeps its session when another tab takes over the store, so that nobody sees it twice.
+            // A page keeps its session when another tab takes over the store, so that peers do not see the page twice.
             bool isTaken = room.States.TryGetValue(name, out var known) && known.When > Date;
             TakeSession(speaker, isTaken ? PresenceSession.Make(random) : name);
         }
@@ -165,7 +171,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     private Room Rekey(Room room, PresenceKeys? keys)
     {
         var before = room.Keys;
-        if (keys is null || keys.Number <= before?.Number) return room;   // answers to different handles can overtake one another
+        // Ignore outdated keys, because replies to different handles can arrive out of order.
+        if (keys is null || keys.Number <= before?.Number) return room;
         room.Keys = keys;
         if (keys.HasEpochsOf(before)) return room;
         foreach (var state in room.States.Values) state.ReadAgain();
@@ -181,7 +188,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         (state.Speaker, speaker.State) = (speaker, state);
     }
 
-    // Somebody else has spoken in the session. Answering with a still later time would lose against the last time there is.
+    // Switches to a new session, because another node has published under the current one.
+    // Replying with a later timestamp would not work if that node has used the maximum timestamp.
     private void GiveUpSession(Speaker speaker)
     {
         speaker.Room.Withhold(speaker.State);
@@ -209,7 +217,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         var (room, state) = (speaker.Room, speaker.State);
         long when = Math.Max(Date, state.When + 1);
         byte[] value = ValueOf(speaker, when);
-        // Without a key, "gone" is said once, and then nothing.
+        // If no encryption key is available, publish the empty "gone" value once, and then nothing.
         if (value.Length > 0 || state.Value.Length > 0)
         {
             state.Set(when, value, _now);
@@ -248,7 +256,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         else if (known.Speaker is null && known.HasEnded(_now) && IsFresh(age)) RepeatAsGone(known);
     }
 
-    // The later time may be a lie that ended before the session heard it. The session would speak in vain as long as the lie is remembered.
+    // Floods an expired state again as a "gone" doubt. Its timestamp may be forged, and may have expired before the real session received it.
+    // Unless that session learns of it, the session's own states would be ignored for as long as the forged timestamp is remembered.
     private void RepeatAsGone(KnownState known)
     {
         var seat = known.From!;
@@ -258,7 +267,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         seat.Room.PassOn(known, null);
     }
 
-    // Whether a doubt would count against it.
+    // Returns true if a state of this age is young enough that a doubt would override it.
     private static bool IsFresh(TimeSpan age) => age + PresenceLimits.Heartbeat <= PresenceLimits.DoubtAge;
 
     private void HearCopy(Seat seat, PresenceState heard, KnownState known, TimeSpan age)
@@ -269,13 +278,14 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         {
             if (isDoubt) SpeakAfter(speaker, LeastPauseIn(room));
         }
-        else if (known.InRoom.List is null) Take(seat, heard, known);   // withheld: nobody has heard our doubt
+        else if (known.InRoom.List is null) Take(seat, heard, known);   // No peer has received this node's doubt, so treat the copy as new.
         else if (isDoubt)
         {
             known.SaidAt = _now - age;
             room.PassOn(known, seat);
         }
-        // The teller has missed our doubt, and so may the session have. It would stay away until its next heartbeat.
+        // The sender has missed this node's doubt, and the session may have missed it too.
+        // Repeat the doubt, because the session would otherwise stay hidden until its next heartbeat.
         else if (knownAge >= PresenceLimits.DoubtAge && IsFresh(age))
         {
             known.SaidAt = _now - PresenceLimits.DoubtAge;
@@ -302,7 +312,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
 
     // Memory limits
 
-    // Room is only made for a link that has brought less. Otherwise full nodes in a circle would pass the same states round for ever.
+    // Evicts one state from a full room. A live state is evicted only for a link that has delivered fewer states.
+    // Otherwise a cycle of full nodes would forward the same states forever.
     private bool TryMakeRoomFor(Seat seat)
     {
         KnownState? victim = null;
@@ -378,7 +389,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         link.Seats++;
         link.FallBehind(seat);
         LineUp(link);
-        // The other end may remember our last state as ended.
+        // Publish the local states again, because the peer may remember them as expired.
         foreach (var speaker in room.Speakers.Values) SpeakAfter(speaker, speaker.Pause);
         return seat;
     }
@@ -402,7 +413,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
             foreach (var state in room.States.Values.Where(IsForgotten).ToArray()) Forget(state);
             Show(room);
             if (room.IsUsedHere && room.States.Count == room.Speakers.Count) continue;
-            // Opening a room asks every connection, so a peer must not be able to do that again and again.
+            // Keep an empty room for a while. Opening a room queries every connection, so a peer must not be able to trigger that repeatedly.
             if (room.States.Count > 0 || _now - room.OpenedAt < PresenceLimits.Memory) SweepSoon();
             else Close(room);
         }
@@ -444,7 +455,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         _waiting.Enqueue(link, link.TurnAt);
     }
 
-    // The end of every input.
+    // Runs at the end of every input: notifies watchers, publishes and sends the states that are due, and sets the timer.
     private void Finish(Room? changed = null)
     {
         if (changed is not null) Spread(changed);
@@ -458,7 +469,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         var next = Earlier(Earlier(_sweepAt, _speakAt), _waiting.TryPeek(out _, out var first) ? first : Never);
         if (next >= _armedFor) return;
         _armedFor = next;
-        // Timers count whole milliseconds, and one that comes early is of no use.
+        // Round up, because timers count whole milliseconds and an early timer would find nothing to do.
         _effects.Enqueue(new PresenceEffect.ArmTimer(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((next - _now).TotalMilliseconds)))));
     }
 

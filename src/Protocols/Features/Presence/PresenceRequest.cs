@@ -4,40 +4,42 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>Request of a page or handle of this node to its <see cref="PresenceMachine"/>.</summary>
+/// <summary>A request from a local page or handle to the node's <see cref="PresenceMachine"/>.</summary>
 internal abstract record PresenceRequest
 {
-    private PresenceRequest() { }   // closed: a request is one of those below
+    private PresenceRequest() { }   // The private constructor limits the requests to the nested types.
 
-    /// <summary>The speaker is gone.</summary>
+    /// <summary>Ends the presence of a local page or handle in an object.</summary>
     public sealed record Leave(ContentHash Object, PresenceSession Speaker) : PresenceRequest;
 
-    /// <summary>The keys of a private object may have changed.</summary>
+    /// <summary>Supplies the current keys of a private object, which may have changed.</summary>
     public sealed record Rekey(ContentHash Object, PresenceKeys Keys) : PresenceRequest;
 
-    /// <summary>Show a speaker with this value from now on.</summary>
-    /// <param name="Object">Where.</param>
-    /// <param name="Speaker">Names the speaker here. It is the speaker's session, too, until somebody else speaks in that.</param>
-    /// <param name="Value">All that it says.</param>
-    /// <param name="Keys">Null for an open object.</param>
+    /// <summary>Publishes the presence value of a local page or handle.</summary>
+    /// <param name="Object">The object's id.</param>
+    /// <param name="Speaker">The local id of the page or handle. It is also the session id, unless another node publishes under that session.</param>
+    /// <param name="Value">The complete value, which replaces the previous one.</param>
+    /// <param name="Keys">The encryption keys, or null for an unencrypted object.</param>
     public sealed record Say(ContentHash Object, PresenceSession Speaker, Literal.Map Value, PresenceKeys? Keys) : PresenceRequest;
 
     /// <summary>Ends a <see cref="Watch"/>.</summary>
     public sealed record Unwatch(ContentHash Object, IPresenceWatcher Watcher) : PresenceRequest;
 
-    /// <summary>Show who is there, now and after each change. The keys are null for an open object.</summary>
+    /// <summary>Subscribes a watcher to the present sessions, now and after each change. The keys are null for an unencrypted object.</summary>
     public sealed record Watch(ContentHash Object, IPresenceWatcher Watcher, PresenceKeys? Keys) : PresenceRequest;
 }
 
-/// <summary>Watcher of an object's presence. Drivers call it, on their own thread.</summary>
+/// <summary>Subscriber to an object's presence. The driver calls it on the driver's own thread.</summary>
 internal interface IPresenceWatcher
 {
-    /// <summary>These are there now, in the order of their coming. One whose value has not changed is the same object as before.</summary>
+    /// <summary>
+    /// Receives the present sessions, in order of arrival. A session whose value is unchanged is the same instance as in the previous call.
+    /// </summary>
     void Show(IReadOnlyList<Present> people);
 }
 
-/// <summary>A session that is shown.</summary>
-/// <param name="Session">The session.</param>
-/// <param name="Speaker">Whose it is, if it is of this node.</param>
-/// <param name="Value">What it says.</param>
+/// <summary>A present session, as watchers see it.</summary>
+/// <param name="Session">The session's id.</param>
+/// <param name="Speaker">The local id of the page or handle that owns the session, or null for a remote session.</param>
+/// <param name="Value">The session's presence value.</param>
 internal sealed record Present(PresenceSession Session, PresenceSession? Speaker, Literal.Map Value);

@@ -3,45 +3,46 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>Presence of one object: its states, its links, and who speaks and watches here.</summary>
+/// <summary>The presence of one object: its session states, its links, and its local speakers and watchers.</summary>
 internal sealed class Room
 {
     private readonly LinkedList<KnownState> _byChange = new();
     private long _changes;
 
-    /// <param name="id">The object.</param>
-    /// <param name="departed">Stands for all links that have ended.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Creates an empty room.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="departed">The placeholder link that represents all closed links.</param>
+    /// <param name="now">The current time.</param>
     public Room(ContentHash id, PresenceLink departed, TimeSpan now) => (Id, Departed, OpenedAt) = (id, new(this, departed), now);
 
     public ContentHash Id { get; }
 
     public TimeSpan OpenedAt { get; }
 
-    /// <summary>In the order of their coming.</summary>
+    /// <summary>The latest state of each session, in the order in which the sessions arrived.</summary>
     public OrderedDictionary<PresenceSession, KnownState> States { get; } = [];
 
     public Dictionary<object, Seat> Seats { get; } = [];
 
-    /// <summary>Has the states whose link or speaker has left.</summary>
+    /// <summary>The placeholder that owns the states whose link or speaker has left.</summary>
     public Seat Departed { get; }
 
     public Dictionary<PresenceSession, Speaker> Speakers { get; } = [];
 
     public List<IPresenceWatcher> Watchers { get; } = [];
 
-    /// <summary>Those of a private object, while it is used here.</summary>
+    /// <summary>The encryption keys of a private object. Null for an unencrypted object, or if the room has no local speaker or watcher.</summary>
     public PresenceKeys? Keys { get; set; }
 
-    /// <summary>The last news for the watchers.</summary>
+    /// <summary>The list of present sessions that was last computed for the watchers.</summary>
     public IReadOnlyList<Present> Shown { get; private set; } = [];
 
     public bool IsUsedHere => Speakers.Count + Watchers.Count > 0;
 
-    /// <summary>Whether there is a change that the links were not lined up for.</summary>
+    /// <summary>Whether the room has a change for which its links have not been queued yet.</summary>
     public bool HasNews { get; set; }
 
-    /// <summary>A state is to be sent to all links but its teller.</summary>
+    /// <summary>Marks a state for sending to all links except the link that delivered it.</summary>
     public void PassOn(KnownState state, Seat? teller)
     {
         Withhold(state);
@@ -49,13 +50,13 @@ internal sealed class Room
         (state.Change, state.Teller, HasNews) = (++_changes, teller, true);
     }
 
-    /// <summary>A state is to be sent to nobody.</summary>
+    /// <summary>Removes a state from the change list, so that it is not sent to any link.</summary>
     public void Withhold(KnownState state)
     {
         if (state.InRoom.List is not null) _byChange.Remove(state.InRoom);
     }
 
-    /// <summary>The states that a link was not sent yet, the longest waiting first, as far as there is room for them.</summary>
+    /// <summary>Returns the states that a link has not been sent yet, oldest change first, up to the given limits.</summary>
     public List<PresenceState> TakeNews(Seat seat, int bytesMax, int statesMax, TimeSpan now, out bool hasMore)
     {
         LinkedListNode<KnownState>? next = null;
@@ -77,7 +78,7 @@ internal sealed class Room
         return news;
     }
 
-    /// <summary>Works out <see cref="Shown"/>; false if it stays as it is.</summary>
+    /// <summary>Recomputes <see cref="Shown"/>. Returns false if the list is unchanged.</summary>
     public bool Look(TimeSpan now)
     {
         List<Present> people = [];

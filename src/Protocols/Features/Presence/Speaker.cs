@@ -2,20 +2,22 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>A page or handle of this node that shows itself in a room.</summary>
+/// <summary>A local page or handle that publishes its presence in one object.</summary>
 internal sealed class Speaker(Room room, PresenceSession name)
 {
     public Room Room => room;
 
     public PresenceSession Name => name;
 
-    /// <summary>The state that it has sent last, in the session that it has now.</summary>
+    /// <summary>The last published state of the speaker's current session.</summary>
     public KnownState State { get; set; } = null!;
 
-    /// <summary>The value to send; null for "gone".</summary>
+    /// <summary>The value to publish. Null means that the speaker has left.</summary>
     public Literal.Map? Value { get; set; }
 
-    /// <summary>The speaker as this node shows it: with its value at once, also where that has to wait before it is said.</summary>
+    /// <summary>
+    /// The speaker as local watchers see it, or null if it has left. A new value appears at once, even if the rate limit delays publishing it.
+    /// </summary>
     public Present? Shown
     {
         get
@@ -26,12 +28,12 @@ internal sealed class Speaker(Room room, PresenceSession name)
         }
     }
 
-    /// <summary>When it has spoken last; null before the first time.</summary>
+    /// <summary>The time of the last publication, or null before the first.</summary>
     public TimeSpan? SpokeAt { get; set; }
 
-    /// <summary>The pause before it says a change, as the crowd was when it spoke last.</summary>
+    /// <summary>The minimum interval before a change is published. It depends on the number of sessions at the last publication.</summary>
     public TimeSpan Pause { get; set; }
 
-    /// <summary>When it speaks next.</summary>
+    /// <summary>The time of the next publication.</summary>
     public TimeSpan DueAt { get; set; } = TimeSpan.MaxValue;
 }

@@ -4,9 +4,9 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Relay;
 
-/// <summary>Objects that wait to be fetched: key ids take turns, so that one with many does not hold up the others.</summary>
-/// <param name="max">Fetches under way at a time.</param>
-/// <param name="perKeyMax">Of one key id.</param>
+/// <summary>Queue of the objects that a relay must fetch. It serves key ids round-robin, so that a key with many objects does not delay others.</summary>
+/// <param name="max">The maximum number of concurrent fetches.</param>
+/// <param name="perKeyMax">The maximum number of concurrent fetches for one key id.</param>
 [EditorBrowsable(Never)] public sealed class FetchQueue(int max, int perKeyMax)
 {
     private readonly Dictionary<KeyId, Queue<ContentHash>> _waiting = [];
@@ -14,7 +14,7 @@ namespace Hhs.Protocols.Relay;
     private readonly Dictionary<KeyId, int> _underWay = [];
     private int _total;
 
-    /// <summary>The object waits for its turn.</summary>
+    /// <summary>Queues an object that a key id has requested.</summary>
     public void Add(KeyId key, ContentHash id)
     {
         if (!_waiting.TryGetValue(key, out var waiting))
@@ -25,7 +25,7 @@ namespace Hhs.Protocols.Relay;
         waiting.Enqueue(id);
     }
 
-    /// <summary>Whose turn it is: its fetch is under way from now on, until <see cref="Done"/>.</summary>
+    /// <summary>Takes the next object to fetch, which counts as running until <see cref="Done"/>. Returns false if no queued fetch may start now.</summary>
     public bool TryTake([NotNullWhen(true)] out ContentHash? id)
     {
         id = null;
@@ -47,7 +47,7 @@ namespace Hhs.Protocols.Relay;
         return false;
     }
 
-    /// <summary>A fetch for the key id has ended.</summary>
+    /// <summary>Records that a fetch for the key id has ended.</summary>
     public void Done(KeyId key)
     {
         _total--;

@@ -3,40 +3,40 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Relay;
 
-/// <summary>An object that a relay hosts, or is fetching.</summary>
-/// <param name="Id">The object.</param>
-/// <param name="Owner">The key id that asked for it first, for whom it counts.</param>
-/// <param name="LastUsed">When somebody last asked for it, took part in it or wrote to it.</param>
+/// <summary>An object that a relay hosts or is fetching.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="Owner">The key id that first requested the object. The object counts against that key's quota.</param>
+/// <param name="LastUsed">The last time at which a peer requested, synced or changed the object.</param>
 public sealed record HostedObject(ContentHash Id, KeyId Owner, DateTimeOffset LastUsed)
 {
-    /// <summary>What it takes in the store.</summary>
+    /// <summary>The object's size in the store, in bytes.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Connected peers that take part in it.</summary>
+    /// <summary>The number of connected peers that sync the object.</summary>
     public int Users { get; init; }
 
-    /// <summary>Why it is not carried any more; null while it is.</summary>
+    /// <summary>The reason why the relay has stopped syncing the object, or null if it still syncs the object.</summary>
     public RelayStop? Stopped { get; init; }
 
-    /// <summary>Number of pieces that it has when it is whole; null unless it is known to be an attachment.</summary>
+    /// <summary>The total number of pieces of an attachment. Null if the object is not known to be an attachment.</summary>
     internal int? Pieces { get; init; }
 
-    /// <summary>The same with so many bytes in the store. An attachment counts without its Base64, and as one piece at least.</summary>
+    /// <summary>Returns a copy with the given stored size. An attachment is counted without its Base64 overhead, and as at least one piece.</summary>
     internal HostedObject Taking(long stored) => this with { Bytes = Pieces is null || stored == 0 ? stored : Math.Max(PieceBytes, stored / 4 * 3) };
 
-    /// <summary>Bytes that an attachment is still to grow by, without its last piece, which may be short.</summary>
+    /// <summary>The number of bytes by which an attachment will still grow, not counting its last piece, which may be short.</summary>
     internal long BytesToCome => Math.Max(0, ((Pieces.GetValueOrDefault() - 1L) * PieceBytes) - Bytes);
 
     private const int PieceBytes = Model.Types.Attachments.Pieces.SealedBytes;
 }
 
-/// <summary>Bound that an object has gone beyond by growing.</summary>
+/// <summary>The size limit that made a relay stop syncing a growing object.</summary>
 public enum RelayStop
 {
-    /// <summary>That of one object: for good, or until the bound is raised.</summary>
+    /// <summary>The limit for one object. The object stays stopped until the limit is raised.</summary>
     ObjectBytes,
-    /// <summary>That of its owner's objects together.</summary>
+    /// <summary>The limit for all objects of the same owner.</summary>
     KeyBytes,
-    /// <summary>That of the relay.</summary>
+    /// <summary>The limit for all objects on the relay.</summary>
     AllBytes,
 }

@@ -4,16 +4,17 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Relay;
 
-/// <summary>Register of a relay's objects: the allow list, quotas and retention.</summary>
+/// <summary>Registry of the objects that a relay hosts. It applies the allow list, the quotas and the retention period.</summary>
 /// <remarks>
-/// An object counts for the key id that asked for it first, from that moment on: what is only being fetched takes a place too,
-/// so that a flood of invented ids is bounded like one of objects. No clock in here: times are arguments.
-/// The capability object that an object is judged by counts for the same key, or references would be a way around the quotas. Quotas are by key, and not by
-/// network as a tracker's are: a relay serves people whom it knows, and they move between networks (decision 030).
-/// Attachments count by bytes alone, and get four fifths of them: so photos never stop a list. Nothing is reserved for pieces that are to come.
+/// <para>An object counts against the key id that first requested it, even while it is being fetched. So the quotas also limit a flood of invented ids.
+/// An object's permissions object counts against the same key, because references would otherwise bypass the quotas.</para>
+/// <para>Quotas apply per key, and not per network as in a tracker, because a relay serves known users who move between networks (decision 030).
+/// Attachments count only by size, and may use four fifths of a byte quota, so that photos never block other data.
+/// No space is reserved for pieces that have not arrived.</para>
+/// <para>This class uses no clock. The caller passes the current time.</para>
 /// </remarks>
-/// <param name="allowed">Key ids that may have objects hosted; null for all.</param>
-/// <param name="quotas">The bounds.</param>
+/// <param name="allowed">The key ids that may have objects hosted, or null to allow all keys.</param>
+/// <param name="quotas">The quotas.</param>
 [EditorBrowsable(Never)] public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings quotas)
 {
     private readonly Dictionary<ContentHash, HostedObject> _hosted = [];
@@ -22,26 +23,28 @@ namespace Hhs.Protocols.Relay;
     private readonly RelayQuotaSettings _quotas = allowed is null ? quotas : quotas.ForKnownKeys();
     private Share _all;
 
-    /// <summary>Whether an object is a person's home. Asked only about objects that nobody has used for a long time.</summary>
-    /// <remarks>A recovery phrase leads to its home alone, which is unused when all devices are lost. So a home stays while there is room.</remarks>
+    /// <summary>Returns whether an object is a user's home, the object that a recovery phrase leads to. Called only for expired objects.</summary>
+    /// <remarks>A home is unused after the user has lost all devices, which is when recovery needs it. So a home is kept while there is capacity.</remarks>
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
-    /// <summary>Time that all stays beyond the retention: the last use before a restart can be so much later than the one that was restored.</summary>
+    /// <summary>Extra time added to the retention period, because a restored time of last use can be this much earlier than the true one.</summary>
     internal TimeSpan Slack { get; init; }
 
-    /// <summary>When the uses of objects last counted for the attachments that they name. An attachment is due only if it had expired by then.</summary>
+    /// <summary>
+    /// The time at which the use of objects was last applied to the attachments that they reference. An attachment is dropped only if it had expired by then.
+    /// </summary>
     internal DateTimeOffset NamesReadAt { get; set; }
 
-    /// <summary>What is hosted, or being fetched.</summary>
+    /// <summary>The objects that are hosted or being fetched.</summary>
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
 
-    /// <summary>Stored bytes of all that is hosted.</summary>
+    /// <summary>The total stored size of all hosted objects, in bytes.</summary>
     public long Bytes => _all.Bytes;
 
-    /// <summary>The hosted object; null when it is none.</summary>
+    /// <summary>Returns the hosted object with this id, or null if it is not hosted.</summary>
     public HostedObject? Find(ContentHash id) => _hosted.GetValueOrDefault(id);
 
-    /// <summary>The key id asks for the object.</summary>
+    /// <summary>Decides a key's request to host an object. If a quota is reached, expired objects are dropped first to free capacity.</summary>
     public RelayVerdict Ask(ContentHash id, KeyId key, DateTimeOffset now)
     {
         if (allowed is not null && !allowed.Contains(key))
@@ -67,62 +70,66 @@ namespace Hhs.Protocols.Relay;
         return new RelayVerdict.Accepted(dropped);
     }
 
-    /// <summary>The object is hosted since before a restart. Quotas that were lowered meanwhile drop nothing.</summary>
+    /// <summary>Restores an object that was hosted before a restart. The object is not dropped even if the quotas have been lowered.</summary>
     public void Restore(HostedObject hosted) =>
         Put(hosted with { Users = 0, Stopped = IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes : null });
 
-    /// <summary>The object is not hosted any more: it could not be fetched.</summary>
+    /// <summary>Removes an object from the registry, for example because it could not be fetched.</summary>
     public void Forget(ContentHash id)
     {
         if (_hosted.Remove(id, out var gone)) Count(gone, -1);
         _homes.Remove(id);
     }
 
-    /// <summary>Somebody has used the object.</summary>
+    /// <summary>Records a use of the object, which restarts its retention period.</summary>
     public void Used(ContentHash id, DateTimeOffset now)
     {
         if (_hosted.TryGetValue(id, out var hosted) && now > hosted.LastUsed) _hosted[id] = hosted with { LastUsed = now };
     }
 
-    /// <summary>So many connected peers take part in the object from now on.</summary>
+    /// <summary>Sets the number of connected peers that sync the object, and records a use.</summary>
     public void SetUsers(ContentHash id, int users, DateTimeOffset now)
     {
         Used(id, now);
         if (_hosted.TryGetValue(id, out var hosted)) _hosted[id] = hosted with { Users = users };
     }
 
-    /// <summary>The object takes so many bytes now. Answers why it is not to be carried any more, once; null while it is, or when that was said.</summary>
+    /// <summary>
+    /// Updates the object's size. Returns the exceeded limit if the relay must now stop syncing the object, or null if it need not or already has.
+    /// </summary>
     public RelayStop? Grew(ContentHash id, long bytes, DateTimeOffset now)
     {
         if (!_hosted.TryGetValue(id, out var hosted)) return null;
         bool isNew = hosted.Bytes == 0;
         hosted = Replace(hosted, hosted.Taking(bytes));
-        bool isNearlyWhole = hosted is { Pieces: not null, BytesToCome: 0 } && !isNew;   // to stop it now would save nothing
+        bool isNearlyWhole = hosted is { Pieces: not null, BytesToCome: 0 } && !isNew;   // Stopping an almost complete attachment would save nothing.
         var stop = hosted.Stopped is null && !isNearlyWhole ? Beyond(hosted) : null;
         _hosted[id] = hosted with { Stopped = hosted.Stopped ?? stop };
         Used(id, now);
         return stop;
     }
 
-    /// <summary>The object's first entry says that it is an attachment of so many pieces. Comes before <see cref="Grew"/>.</summary>
+    /// <summary>Marks an object as an attachment with this many pieces, as its create entry states. Call this before <see cref="Grew"/>.</summary>
     internal void IsAttachment(ContentHash id, int pieces)
     {
         if (_hosted.TryGetValue(id, out var hosted)) Replace(hosted, hosted with { Pieces = pieces });
     }
 
-    /// <summary>Carries a stopped object again, whatever room there is.</summary>
+    /// <summary>Resumes a stopped object, regardless of the quotas.</summary>
     internal void Resume(ContentHash id) => _hosted[id] = _hosted[id] with { Stopped = null };
 
-    /// <summary>Whether an object is beyond the bound for logs that grow.</summary>
+    /// <summary>Returns true if an object exceeds the size limit for one object. That limit does not apply to attachments.</summary>
     internal static bool IsTooLarge(HostedObject hosted, RelayQuotaSettings quotas) => hosted.Pieces is null && hosted.Bytes > quotas.ObjectBytesMax;
 
-    /// <summary>Objects that nobody has used for so long that they are to be dropped, oldest first; none that a connected peer takes part in.</summary>
+    /// <summary>
+    /// Returns the objects to drop because their retention period has expired, oldest first. Objects that a connected peer syncs are excluded.
+    /// </summary>
     public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. Unused(now).Where(o => !IsSpared(o)).Select(o => o.Id)];
 
-    /// <summary>Whether an attachment would be due, unless an object that was used since names it.</summary>
+    /// <summary>Returns true if any attachment has expired, ignoring recent uses of the objects that reference it.</summary>
     internal bool HasExpiredAttachments(DateTimeOffset now) => _hosted.Values.Any(o => o.Pieces is not null && IsExpired(o, now));
 
-    /// <summary>Forgets unused homes, oldest first, as far as that makes room for an object that has grown; answers them.</summary>
+    /// <summary>Removes expired homes, oldest first, as far as that frees capacity for an object that has grown. Returns their ids.</summary>
     internal IReadOnlyList<ContentHash> MakeRoomFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
         : ForgetHomes(now, () => Beyond(grown) is not null, owner => Beyond(grown) switch
         {
@@ -131,7 +138,7 @@ namespace Hhs.Protocols.Relay;
             _ => false,
         });
 
-    /// <summary>Carries again those that were stopped for want of room where there is room now; answers them.</summary>
+    /// <summary>Resumes the objects that a per-key or total quota stopped and that now fit. Returns their ids.</summary>
     public IReadOnlyList<ContentHash> Resume()
     {
         var resumed = _hosted.Values.Where(o => o.Stopped is RelayStop.AllBytes or RelayStop.KeyBytes && Beyond(o) is null).Select(o => o.Id).ToList();
@@ -152,7 +159,7 @@ namespace Hhs.Protocols.Relay;
         return _homes.Contains(hosted.Id);
     }
 
-    // A key that has filled its own share gains nothing by the homes of others.
+    // Removes expired homes while capacity is lacking. The owner filter is needed because other users' homes free nothing in a key's own quota.
     private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksRoom, Func<KeyId, bool> helps)
     {
         var forgotten = new List<ContentHash>();
@@ -213,12 +220,12 @@ namespace Hhs.Protocols.Relay;
     private void Count(HostedObject hosted, int sign)
     {
         var share = _shares.GetValueOrDefault(hosted.Owner).With(hosted, sign);
-        if (share == default) _shares.Remove(hosted.Owner);   // or keys that cost nothing would be remembered for ever
+        if (share == default) _shares.Remove(hosted.Owner);   // Otherwise the table would grow forever, because keys are free to create.
         else _shares[hosted.Owner] = share;
         _all = _all.With(hosted, sign);
     }
 
-    /// <summary>Use of the relay: objects other than attachments, the bytes of all, and those of attachments.</summary>
+    /// <summary>Quota usage: the number of objects other than attachments, the total bytes, and the bytes of attachments.</summary>
     private readonly record struct Share(int Objects, long Bytes, long AttachmentBytes)
     {
         public Share With(HostedObject hosted, int sign) => hosted.Pieces is null
@@ -226,8 +233,9 @@ namespace Hhs.Protocols.Relay;
             : new(Objects, Bytes + (sign * hosted.Bytes), AttachmentBytes + (sign * hosted.Bytes));
     }
 
-    private const long HomeBytesMax = 16 << 20;   // anybody can make an object look like a home
+    private const long HomeBytesMax = 16 << 20;   // Larger objects are not kept as homes, because anyone can make an object look like a home.
 
-    // A device that syncs asks for each attachment that it needs on one day in 30, at any hour. So its last sync can be that much later.
+    // The extra retention for attachments. A device requests each attachment that it needs on only one day in 30, at any hour.
+    // So the device's last sync can be this much later than its last request.
     private static readonly TimeSpan RemindersApart = TimeSpan.FromDays(31);
 }

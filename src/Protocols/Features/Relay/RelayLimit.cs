@@ -3,7 +3,7 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Protocols.Relay;
 
-/// <summary>The limit because of which a relay has no room for an object. The numbers are those on the wire.</summary>
+/// <summary>The limit that made a relay refuse or stop hosting an object. The numeric values are sent in the protocol.</summary>
 [JsonConverter(typeof(NamedEnumConverter<RelayLimit>))]
 public enum RelayLimit
 {
@@ -17,14 +17,14 @@ public enum RelayLimit
     Objects = 3,
     /// <summary>The bytes of all objects.</summary>
     Bytes = 4,
-    /// <summary>The object was hosted, and has grown beyond one of the limits on bytes.</summary>
+    /// <summary>The object was hosted, but has grown beyond one of the size limits.</summary>
     Growth = 5,
 }
 
-/// <summary>Texts for <see cref="RelayLimit"/>.</summary>
+/// <summary>User-facing texts for <see cref="RelayLimit"/>.</summary>
 public static class RelayLimitText
 {
-    /// <summary>The reason and the relay's option, as the user of a refused key reads them.</summary>
+    /// <summary>Returns the explanation for a user whose request was refused, including the relay option that raises the limit, if one applies.</summary>
     public static string Reason(this RelayLimit limit) => limit switch
     {
         RelayLimit.ObjectsPerKey => $"this device has reached its number of objects there ({limit.Option()})",
@@ -35,7 +35,7 @@ public static class RelayLimitText
         _ => "the relay has reached one of its limits",
     };
 
-    /// <summary>The option of <c>hhs relay</c> that raises a limit on new objects.</summary>
+    /// <summary>Returns the option of <c>hhs relay</c> that raises a limit on new objects.</summary>
     public static string Option(this RelayLimit limit) => limit switch
     {
         RelayLimit.ObjectsPerKey => "--objects-per-key-max",

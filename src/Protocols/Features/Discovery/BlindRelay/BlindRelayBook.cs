@@ -4,52 +4,52 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.Doors;
 
-/// <summary>Reason why a caller does not get through, as the status of an HTTP response.</summary>
+/// <summary>The reason why a blind relay refuses a call. The values are HTTP status codes.</summary>
 internal enum CallRefusal
 {
-    /// <summary>Nobody stands there.</summary>
+    /// <summary>No node is registered at the called address.</summary>
     Nobody = 404,
-    /// <summary>Too many call.</summary>
+    /// <summary>The caller's network has exceeded its rate limit, or too many callers are waiting for the node.</summary>
     TooManyCalls = 429,
-    /// <summary>Too many are connected.</summary>
+    /// <summary>The relay or the called node has reached its limit of relayed connections.</summary>
     TooManyPassed = 503,
 }
 
-/// <summary>Book of a relay's doors: who stands by where, who waits there, and how many are connected.</summary>
-/// <typeparam name="TNode">Connection to a node that stands by.</typeparam>
-/// <param name="settings">Bounds.</param>
-/// <param name="random">Randomness for tickets.</param>
+/// <summary>Registry of a blind relay: the registered nodes and their doors (relay addresses), the pending calls, and the connection counts.</summary>
+/// <typeparam name="TNode">The type of the connection to a registered node.</typeparam>
+/// <param name="settings">The limits.</param>
+/// <param name="random">The random source for tickets.</param>
 internal sealed class BlindRelayBook<TNode>(DoorSettings settings, IRandomSource random) where TNode : class
 {
     private readonly Dictionary<string, Place> _doors = new(StringComparer.Ordinal);
     private readonly Dictionary<TNode, Place> _nodes = [];
     private readonly Dictionary<KeyId, int> _keys = [];
-    private readonly Dictionary<string, Place> _waiting = new(StringComparer.Ordinal);   // by the tickets of the calls
+    private readonly Dictionary<string, Place> _waiting = new(StringComparer.Ordinal);   // The key is the ticket of a pending call.
     private readonly ConnectionPlaces<TNode> _places = new(settings.NodesMax, settings.NodesPerNetworkMax);
     private readonly RequestQuota<string> _calls = new(settings.CallsPerMinuteMax, TimeSpan.FromMinutes(1));
-    // Counted apart: a home that calls friends who are away must get through to one who is back.
+    // Calls to absent nodes have their own quota, so that a network that keeps calling offline peers can still reach a peer that is back.
     private readonly RequestQuota<string> _misses = new(settings.CallsPerMinuteMax, TimeSpan.FromMinutes(1));
     private int _passed;
 
-    /// <summary>Nodes that stand by.</summary>
+    /// <summary>The number of registered nodes.</summary>
     public int Nodes => _nodes.Count;
 
-    /// <summary>Connections that are passed on.</summary>
+    /// <summary>The number of connections being relayed.</summary>
     public int Passed => _passed;
 
-    /// <summary>Has a node stand at a door.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="key">The key that it has proved.</param>
-    /// <param name="network">Where it comes from.</param>
+    /// <summary>Registers a node to receive the calls to a door (a relay address).</summary>
+    /// <param name="node">The connection to the node.</param>
+    /// <param name="key">The key id that the node has proved.</param>
+    /// <param name="network">The network from which the node connects.</param>
     /// <param name="door">The name of the door.</param>
-    /// <param name="gone">Who has lost his place for it.</param>
-    /// <returns>Why it cannot; null if it stands there now.</returns>
+    /// <param name="gone">The nodes that this registration has evicted.</param>
+    /// <returns>The reason for a refusal, or null if the node is registered.</returns>
     public string? Stand(TNode node, KeyId key, string network, string door, out IReadOnlyList<TNode> gone)
     {
         var losers = new List<TNode>();
         gone = losers;
         if (_nodes.TryGetValue(node, out var at)) return at.Door == door ? null : "it stands at another door already";
-        // Of devices that share key and secret the last to come is called.
+        // If several devices share a key and a secret, the device that registered last receives the calls.
         if (_doors.TryGetValue(door, out var before)) Leave(before.Node, losers);
         if (_keys.GetValueOrDefault(key) >= settings.NodesPerKeyMax) return "too many nodes with this key stand by";
         if (_places.RefusalFor(network) is not null) return "too many nodes of this network stand by";
@@ -59,7 +59,7 @@ internal sealed class BlindRelayBook<TNode>(DoorSettings settings, IRandomSource
         return null;
     }
 
-    /// <summary>A node stands by no more. Who is connected to it stays so.</summary>
+    /// <summary>Unregisters a node. Its relayed connections stay open.</summary>
     public void Leave(TNode node)
     {
         if (!_nodes.Remove(node, out var place)) return;
@@ -68,7 +68,7 @@ internal sealed class BlindRelayBook<TNode>(DoorSettings settings, IRandomSource
         if (--_keys[place.Key] == 0) _keys.Remove(place.Key);
     }
 
-    /// <summary>Somebody calls at a door: answers whom to tell, and the ticket for that; or why not.</summary>
+    /// <summary>Starts a call to a door. Returns the node to notify and the call's ticket, or null and the reason if the call is refused.</summary>
     public (TNode Node, string Ticket)? Call(string door, string network, TimeSpan now, out CallRefusal why)
     {
         why = CallRefusal.TooManyCalls;
@@ -87,7 +87,7 @@ internal sealed class BlindRelayBook<TNode>(DoorSettings settings, IRandomSource
         return (place.Node, ticket);
     }
 
-    /// <summary>The node answers a call, and counts as connected until <see cref="Hung"/>; null if nobody waits with that ticket.</summary>
+    /// <summary>Accepts a call, which then counts as a connection. Returns a token for <see cref="Hung"/>, or null if no call has that ticket.</summary>
     public object? Answer(string ticket)
     {
         if (!GiveUp(ticket, out var place)) return null;
@@ -96,11 +96,11 @@ internal sealed class BlindRelayBook<TNode>(DoorSettings settings, IRandomSource
         return place;
     }
 
-    /// <summary>The caller waits no more.</summary>
+    /// <summary>Cancels a pending call, because the caller has stopped waiting.</summary>
     public void GiveUp(string ticket) => GiveUp(ticket, out _);
 
-    /// <summary>A connection is over.</summary>
-    /// <param name="answered">What <see cref="Answer"/> gave.</param>
+    /// <summary>Records that a relayed connection has ended.</summary>
+    /// <param name="answered">The token that <see cref="Answer"/> returned.</param>
     public void Hung(object answered)
     {
         ((Place)answered).Passed--;

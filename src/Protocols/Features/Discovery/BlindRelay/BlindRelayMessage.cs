@@ -4,28 +4,28 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Doors;
 
-/// <summary>Message between a relay and a node that stands by there.</summary>
+/// <summary>A control message between a blind relay and a node that registers there to receive calls.</summary>
 /// <remarks>
-/// A byte that says which it is, then what is in it. One that is not known here is passed over.
+/// The first byte is the message kind, and the content follows. Messages of an unknown kind are ignored.
 /// Source: docs/protocol/relayed-connections.md.
 /// </remarks>
 internal abstract record BlindRelayMessage
 {
-    private BlindRelayMessage() { }   // closed: a message is one of those below
+    private BlindRelayMessage() { }   // The private constructor limits the messages to the nested types.
 
-    /// <summary>From the relay: somebody calls. Whoever dials <see cref="RelayedAddress.AnswerPath"/> with the ticket is connected to him.</summary>
+    /// <summary>The relay announces a caller. The node accepts the call by dialling <see cref="RelayedAddress.AnswerPath"/> with the ticket.</summary>
     public sealed record Call(string Ticket) : BlindRelayMessage;
 
-    /// <summary>From the relay: there is no place, or not any more.</summary>
+    /// <summary>The relay refuses the node's registration, or has evicted the node.</summary>
     public sealed record Refused(string Why) : BlindRelayMessage;
 
-    /// <summary>From the node: callers at the door of its key and this secret are for it.</summary>
+    /// <summary>The node registers for calls to the address that is derived from its key and this secret.</summary>
     public sealed record Stand(ReadOnlyMemory<byte> Secret) : BlindRelayMessage;
 
-    /// <summary>From the relay: callers get through from now on.</summary>
+    /// <summary>The relay confirms the registration, so callers can now reach the node.</summary>
     public sealed record Standing : BlindRelayMessage;
 
-    /// <summary>Reads what the other side has sent; null for what is not known here. False if it is none.</summary>
+    /// <summary>Parses a received message. Returns false if the bytes are invalid. An unknown kind gives true and a null message.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out BlindRelayMessage? message, out Reject why)
     {
         (message, why) = (null, default);
@@ -35,7 +35,7 @@ internal abstract record BlindRelayMessage
             return Reject.Refuse(RejectCode.Malformed, "a secret or a ticket of another length", out why);
         if (bytes[0] == RefusedKind && !Utf8.IsValid(rest))
             return Reject.Refuse(RejectCode.Malformed, "the relay's reason for its refusal is not UTF-8", out why);
-        if (bytes[0] == StandingKind && rest.Length > 0)   // frames between peers begin so
+        if (bytes[0] == StandingKind && rest.Length > 0)   // An ordinary peer's frames start with the same byte, so the sender is not a relay.
             return Reject.Refuse(RejectCode.Declined, "this node relays no connections, since it is no relay", out why);
         message = bytes[0] switch
         {
@@ -48,7 +48,7 @@ internal abstract record BlindRelayMessage
         return true;
     }
 
-    /// <summary>Writes it.</summary>
+    /// <summary>Returns the encoded message.</summary>
     public byte[] Write() => this switch
     {
         Call m => [CallKind, .. Encoding.ASCII.GetBytes(m.Ticket)],
@@ -57,7 +57,7 @@ internal abstract record BlindRelayMessage
         _ => [StandingKind],
     };
 
-    // It becomes part of an address.
+    // Only URL-safe characters are allowed, because the ticket becomes part of a URL.
     private static bool IsTicket(ReadOnlySpan<byte> text)
     {
         foreach (byte c in text) if (!char.IsAsciiLetterOrDigit((char)c) && c is not ((byte)'-' or (byte)'_')) return false;

@@ -1,32 +1,32 @@
 namespace Hhs.Protocols.Doors;
 
-/// <summary>Bounds of a relay for the nodes that stand by at its doors, and for their callers. HOCON: <c>hhs.relay.doors</c>.</summary>
+/// <summary>Limits of a blind relay, which forwards connections to nodes that have registered with it. HOCON: <c>hhs.relay.doors</c>.</summary>
 public sealed record DoorSettings
 {
-    /// <summary>Nodes that stand by at once. For a further one another gives way, of the network that has most.</summary>
+    /// <summary>The maximum number of registered nodes. At the limit, a new node evicts a node of the network that has the most.</summary>
     public int NodesMax { get; init; } = 4096;
 
-    /// <summary>Of them, those with one key.</summary>
+    /// <summary>The maximum number of registered nodes with the same key.</summary>
     public int NodesPerKeyMax { get; init; } = 8;
 
-    /// <summary>Of them, those in one network (IPv4 /24, IPv6 /48).</summary>
+    /// <summary>The maximum number of registered nodes from one network (IPv4 /24, IPv6 /48).</summary>
     public int NodesPerNetworkMax { get; init; } = 64;
 
-    /// <summary>Callers that may wait for one node to answer.</summary>
+    /// <summary>The maximum number of callers that may wait for one node to answer.</summary>
     public int WaitingMax { get; init; } = 8;
 
-    /// <summary>How long a node may take to answer.</summary>
+    /// <summary>The time within which a node must answer a call.</summary>
     public TimeSpan AnswerWithin { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Calls from one network in a minute. Those at doors where nobody stands are counted apart.</summary>
+    /// <summary>The maximum number of calls per minute from one network. Calls to addresses without a registered node are counted separately.</summary>
     public int CallsPerMinuteMax { get; init; } = 60;
 
-    /// <summary>Connections that are passed on at once.</summary>
+    /// <summary>The maximum number of concurrent relayed connections.</summary>
     public int PassedMax { get; init; } = 1024;
 
-    /// <summary>Of them, those of one node.</summary>
+    /// <summary>The maximum number of concurrent relayed connections to one node.</summary>
     public int PassedPerNodeMax { get; init; } = 64;
 
-    /// <summary>Bytes passed on in a second, all together; connections take turns.</summary>
+    /// <summary>The total bandwidth of all relayed connections, in bytes per second. The connections share it equally.</summary>
     public int BytesPerSecondMax { get; init; } = 8 << 20;
 }

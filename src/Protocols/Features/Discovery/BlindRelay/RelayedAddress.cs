@@ -5,30 +5,30 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Doors;
 
-/// <summary>Address at a relay that leads through to a node: <c>wss://relay.example/to/DOOR</c>.</summary>
+/// <summary>Builds and recognizes doors, which are addresses at a blind relay that lead to a node: <c>wss://relay.example/to/DOOR</c>.</summary>
 /// <remarks>
-/// Its name follows from the node's key, which the relay has seen proved, and a secret that the node keeps. So nobody else can stand there, the relay
-/// remembers nothing, and the address stays the same. Source: docs/protocol/relayed-connections.md.
+/// A door's name is derived from the node's key, which the node proves to the relay, and from a secret that the node stores.
+/// So no other node can register for the door, the relay needs no storage, and the address is stable. Source: docs/protocol/relayed-connections.md.
 /// </remarks>
 internal static class RelayedAddress
 {
-    /// <summary>Length of a secret, in bytes.</summary>
+    /// <summary>The length of a node's secret, in bytes.</summary>
     public const int SecretBytes = 16;
 
-    /// <summary>Where nodes ask to stand by.</summary>
+    /// <summary>The path at which nodes register to receive calls.</summary>
     public const string StandPath = "stand";
 
-    /// <summary>Before the name of a door.</summary>
+    /// <summary>The path segment that precedes a door's name in the address that callers dial.</summary>
     public const string CallPath = "to";
 
-    /// <summary>Before the ticket of a call, which the node has got from the relay.</summary>
+    /// <summary>The path segment that precedes the ticket in the address that a node dials to accept a call.</summary>
     public const string AnswerPath = "at";
 
-    /// <summary>The name of the door where a key stands with a secret.</summary>
+    /// <summary>Returns the name of the door that is derived from a key id and a secret.</summary>
     public static string NameOf(KeyId key, ReadOnlySpan<byte> secret) =>
         Base64Url.EncodeToString(ContentHash.Of([.. "hhs-actors/door/1\0"u8, .. key.Hash.ToBytes(), .. secret]).ToBytes().AsSpan(0, NameBytes));
 
-    /// <summary>A ticket that nobody can guess.</summary>
+    /// <summary>Generates an unguessable ticket for a call.</summary>
     public static string NewTicket(IRandomSource random)
     {
         Span<byte> bytes = stackalloc byte[NameBytes];
@@ -36,10 +36,12 @@ internal static class RelayedAddress
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>An address at a relay: below the path of the relay's own, which a proxy in front of it may need.</summary>
+    /// <summary>Returns an address at a relay. The segments are appended to the relay's own path, which a reverse proxy may need.</summary>
     public static Uri At(Uri relay, params ReadOnlySpan<string> path) => new($"{relay.GetLeftPart(UriPartial.Path).TrimEnd('/')}/{string.Join('/', path)}");
 
-    /// <summary>The address that a door has at the relay of another door; null if its name is none.</summary>
+    /// <summary>
+    /// Returns the address that <paramref name="door"/> would have at the relay of the door <paramref name="other"/>, or null if its name is invalid.
+    /// </summary>
     public static string? Beside(string other, Uri door)
     {
         string name = door.Segments[^1];
@@ -47,7 +49,7 @@ internal static class RelayedAddress
         return isName ? other[..(other.LastIndexOf('/') + 1)] + name : null;
     }
 
-    /// <summary>Whether an address leads through a relay.</summary>
+    /// <summary>Returns true if the address leads through a blind relay.</summary>
     public static bool IsDoor(Uri address) => address.AbsolutePath.Split('/') is [.., CallPath, { Length: NameChars }];
 
     private const int NameBytes = 16;

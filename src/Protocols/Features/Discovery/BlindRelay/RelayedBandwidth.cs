@@ -2,25 +2,25 @@ using Hhs.Protocols.Bounds;
 
 namespace Hhs.Protocols.Doors;
 
-/// <summary>Pace of all that a relay passes on, in which every connection has an equal share.</summary>
-/// <remarks>Where there is more than may pass, connections take turns. A connection within its share does not wait for the others.</remarks>
-/// <param name="bytesPerSecond">Bytes in a second, of all together.</param>
+/// <summary>Bandwidth limiter of a blind relay, which gives every connection an equal share.</summary>
+/// <remarks>A connection is delayed only if it exceeds its own share while the total also exceeds the limit.</remarks>
+/// <param name="bytesPerSecond">The total bandwidth of all connections.</param>
 internal sealed class RelayedBandwidth(int bytesPerSecond)
 {
     private readonly Pace _all = new(AtOnce);
     private int _connections;
 
-    /// <summary>A connection begins; answers its share.</summary>
+    /// <summary>Registers a new connection and returns the token bucket for its share.</summary>
     public Pace Enter()
     {
         _connections++;
         return new(AtOnce);
     }
 
-    /// <summary>A connection is over.</summary>
+    /// <summary>Records that a connection has ended.</summary>
     public void Leave() => _connections--;
 
-    /// <summary>Counts what a connection has to pass on; answers how long that waits.</summary>
+    /// <summary>Counts bytes that a connection is about to forward, and returns how long the connection must wait first.</summary>
     public TimeSpan Take(Pace share, int bytes, TimeSpan now)
     {
         var cost = TimeSpan.FromSeconds(bytes / (double)bytesPerSecond);
@@ -29,6 +29,6 @@ internal sealed class RelayedBandwidth(int bytesPerSecond)
         return share.IsOverdrawn(now) && _all.IsOverdrawn(now) ? _all.NextAt - now : TimeSpan.Zero;
     }
 
-    /// <summary>Bytes that take no longer than this pass without a pause.</summary>
+    /// <summary>The allowed burst: data that takes at most this long at the configured rate is forwarded without delay.</summary>
     public static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(20);
 }

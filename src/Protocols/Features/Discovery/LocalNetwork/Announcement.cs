@@ -7,14 +7,14 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.LocalDiscovery;
 
-/// <summary>Announcement of a node to all who are on its network. Only those who know its key id recognize it.</summary>
+/// <summary>The message with which a node announces itself on the local network. Only nodes that know its key id can identify the sender.</summary>
 /// <remarks>
-/// Shape, 32 bytes: <c>hhs1</c>, nonce (8), TCP port (2, big-endian), 1 for a question (1), 0 (1), proof (16).
+/// The 32 bytes are: <c>hhs1</c>, nonce (8), TCP port (2, big-endian), query flag (1), zero (1), proof (16).
 /// Source: docs/protocol/local-discovery.md.
 /// </remarks>
 internal sealed class Announcement
 {
-    /// <summary>Length, in bytes.</summary>
+    /// <summary>The length of an announcement, in bytes.</summary>
     public const int Length = ProofAt + KeyProof.Length;
 
     /// <summary>Length of a nonce, in bytes.</summary>
@@ -24,19 +24,19 @@ internal sealed class Announcement
 
     private Announcement(byte[] bytes) => _bytes = bytes;
 
-    /// <summary>Makes one.</summary>
-    /// <param name="self">Whose it is.</param>
-    /// <param name="nonce">What tells his announcements from those that he makes later, elsewhere.</param>
-    /// <param name="port">Where he can be called.</param>
-    /// <param name="asks">Whether all who hear it are to announce themselves now.</param>
+    /// <summary>Creates an announcement.</summary>
+    /// <param name="self">The key id of the announcing node.</param>
+    /// <param name="nonce">A random value that prevents linking this announcement to the node's later ones on other networks.</param>
+    /// <param name="port">The TCP port on which the node listens.</param>
+    /// <param name="asks">True to ask all receivers to announce themselves now.</param>
     public static Announcement Make(KeyId self, ReadOnlySpan<byte> nonce, int port, bool asks)
     {
         byte[] bytes = [.. Magic, .. nonce, (byte)(port >> 8), (byte)port, asks ? Question : (byte)0, 0];
         return new([.. bytes, .. KeyProof.Of(self, Purpose, bytes)]);
     }
 
-    /// <summary>Reads what somebody has sent; false and the reason where it is no announcement.</summary>
-    /// <remarks>Bits that have no meaning yet are passed over: a later release may set them.</remarks>
+    /// <summary>Parses a received announcement. Returns false and the reason if the bytes are invalid.</summary>
+    /// <remarks>Reserved bits are ignored, because a later release may set them.</remarks>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out Announcement? announcement, out Reject why)
     {
         announcement = bytes.Length == Length && bytes.StartsWith(Magic) ? new(bytes.ToArray()) : null;
@@ -53,13 +53,17 @@ internal sealed class Announcement
 
     public bool Asks => (_bytes[QuestionAt] & Question) != 0;
 
-    /// <summary>Whether it was made by the owner of a key, or by somebody who knows him.</summary>
+    /// <summary>
+    /// Returns true if the announcement matches a key id. This is no authentication, because anyone who knows the key id can create a match.
+    /// </summary>
     public bool IsOf(KeyId key) => KeyProof.Of(key, Purpose, _bytes.AsSpan(0, ProofAt)).AsSpan().SequenceEqual(_bytes.AsSpan(ProofAt));
 
-    /// <summary>The last part of the path at which its maker is called: whoever knows it has heard him, and knows his key id.</summary>
+    /// <summary>
+    /// Returns the knock: the token at the end of the path at which a node is dialled. It shows that the caller knows the node's nonce and key id.
+    /// </summary>
     public static string KnockOf(KeyId called, ReadOnlySpan<byte> nonce) => Base64Url.EncodeToString(KeyProof.Of(called, KnockPurpose, nonce));
 
-    /// <summary>The first part of that path.</summary>
+    /// <summary>The path segment that precedes the knock token.</summary>
     public const string KnockPath = SwarmCandidate.KnockPath;
 
     private static ReadOnlySpan<byte> Magic => "hhs1"u8;

@@ -3,10 +3,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.LocalDiscovery;
 
-/// <summary>Announcements of one node: when it makes them, and what callers who have heard them knock with.</summary>
+/// <summary>Schedules a node's announcements on the local network, and tracks the knocks (URL tokens) that callers derive from them.</summary>
 /// <param name="self">The node's key id.</param>
-/// <param name="port">Where it is called.</param>
-/// <param name="random">Randomness for nonces.</param>
+/// <param name="port">The TCP port on which the node listens.</param>
+/// <param name="random">The random source for nonces.</param>
 internal sealed class Announcer(KeyId self, int port, IRandomSource random)
 {
     private readonly byte[] _nonce = new byte[Announcement.NonceBytes];
@@ -17,10 +17,10 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
     /// <summary>When the next announcement is due.</summary>
     public TimeSpan NextAt { get; private set; }
 
-    /// <summary>What a caller may knock with at present. Read from any thread.</summary>
+    /// <summary>The URL tokens that this node currently accepts from callers. Any thread may read this property.</summary>
     public IReadOnlyCollection<string> Knocks { get; private set; } = [];
 
-    /// <summary>Whoever has heard this node on one network does not recognize it by that on another.</summary>
+    /// <summary>Changes the nonce, so that an observer cannot track this node from one network to another.</summary>
     public void Renew(TimeSpan now)
     {
         if (Knocks.Count > 0) _former.Add((Knock, now + NonceLasts));
@@ -30,20 +30,20 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
         Knocks = [Knock, .. _former.Select(former => former.Text)];
     }
 
-    /// <summary>Somebody is looked for: all are asked to announce themselves, a few times, for on a wireless network much is lost.</summary>
+    /// <summary>Asks all nodes to announce themselves. The query is sent several times, because wireless networks lose many packets.</summary>
     public void Ask(TimeSpan now)
     {
         _questions = Questions;
         Answer(now);
     }
 
-    /// <summary>Somebody has asked.</summary>
+    /// <summary>Schedules an announcement as soon as the rate limit allows, in reply to a query.</summary>
     public void Answer(TimeSpan now) => NextAt = Earlier(NextAt, Later(now, _saidAt + ShortestPause));
 
-    /// <summary>Whether we hear ourselves.</summary>
+    /// <summary>Returns true if a received announcement has this node's current nonce.</summary>
     public bool IsOwn(Announcement said) => said.Nonce.SequenceEqual(_nonce);
 
-    /// <summary>The announcement that is due; null if none is yet.</summary>
+    /// <summary>Returns the announcement to send now, or null if none is due.</summary>
     public Announcement? Next(TimeSpan now)
     {
         if (now < NextAt) return null;
@@ -62,15 +62,15 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
 
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    /// <summary>Between two announcements when nothing happens.</summary>
+    /// <summary>The interval between announcements while no node sends a query.</summary>
     public static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(30);
 
-    /// <summary>Between two announcements, however many ask.</summary>
+    /// <summary>The minimum interval between announcements, regardless of the number of queries.</summary>
     public static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a nonce is used, and how long it is good for knocking after that.</summary>
+    /// <summary>The lifetime of a nonce. After a nonce is replaced, its URL token stays valid for the same time again.</summary>
     public static readonly TimeSpan NonceLasts = TimeSpan.FromMinutes(10);
 
-    private const int FormerMax = 8;   // a network that comes and goes makes many
+    private const int FormerMax = 8;   // The list needs a limit, because an unstable network causes many nonce changes.
     private const int Questions = 3;
 }

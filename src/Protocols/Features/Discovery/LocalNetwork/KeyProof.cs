@@ -3,15 +3,16 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.LocalDiscovery;
 
-/// <summary>Proof that somebody knows a key id, which does not show it to those who do not.</summary>
+/// <summary>An HMAC that proves knowledge of a key id without revealing the key id.</summary>
 internal static class KeyProof
 {
-    /// <summary>Length, in bytes.</summary>
+    /// <summary>The length of a proof, in bytes.</summary>
     public const int Length = 16;
 
+    /// <summary>Computes the proof for some data.</summary>
     /// <param name="key">The key id.</param>
-    /// <param name="purpose">What the proof is for: one for something else does not fit.</param>
-    /// <param name="said">What it vouches for.</param>
+    /// <param name="purpose">A domain separator, so that a proof for one purpose is invalid for another.</param>
+    /// <param name="said">The data that the proof covers.</param>
     public static byte[] Of(KeyId key, ReadOnlySpan<byte> purpose, ReadOnlySpan<byte> said)
     {
         byte[] message = [.. purpose, .. said];

@@ -3,8 +3,8 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.LocalDiscovery;
 
-/// <summary>Keys that are recognized when they are near, each with the objects in which it takes part: those last used.</summary>
-/// <param name="max">How many.</param>
+/// <summary>Least-recently-used cache of the keys that local discovery recognizes, each with the objects that it syncs.</summary>
+/// <param name="max">The maximum number of keys.</param>
 internal sealed class KnownKeys(int max)
 {
     private readonly LinkedList<Known> _byUse = [];
@@ -12,13 +12,13 @@ internal sealed class KnownKeys(int max)
 
     public int Count => _all.Count;
 
-    /// <summary>A key takes part in an object; false if that was known.</summary>
+    /// <summary>Records that a key syncs an object. Returns false if that was already known.</summary>
     public bool Add(KeyId key, ContentHash topic) => Use(key).Topics.Add(topic);
 
-    /// <summary>A key may be asked for every object.</summary>
+    /// <summary>Records that a key may be asked for every object.</summary>
     public void AddForAll(KeyId key) => Use(key).IsForAll = true;
 
-    /// <summary>The object is not here any more.</summary>
+    /// <summary>Removes an object that this node has dropped, and the keys that were known only for that object.</summary>
     public void Forget(ContentHash topic)
     {
         foreach (var known in _byUse.Where(known => known.Topics.Remove(topic) && known is { Topics.Count: 0, IsForAll: false }).ToList()) Remove(known.Key);
@@ -28,7 +28,7 @@ internal sealed class KnownKeys(int max)
 
     public bool Contains(KeyId key) => _all.ContainsKey(key);
 
-    /// <summary>The key to which something applies, which counts as a use of it; null if there is none.</summary>
+    /// <summary>Returns the first key that matches the predicate and marks it as recently used. Returns null if no key matches.</summary>
     public KeyId? Find(Func<KeyId, bool> isIt)
     {
         foreach (var known in _byUse) if (isIt(known.Key)) return Use(known.Key).Key;

@@ -4,27 +4,28 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.LocalDiscovery;
 
-/// <summary>Nodes that are heard on the local network, and which of them are known here.</summary>
+/// <summary>Table of the nodes that have announced themselves on the local network, with their key ids if this node knows them.</summary>
 /// <remarks>
-/// Whoever is heard is tried against the known keys. A replayed announcement leads to a dial that ends when the other key is proved, and strangers
-/// can have only so much computed in a second.
+/// Each new announcement is tested against the known keys. The number of tests per second is limited, so that strangers cannot exhaust the CPU.
+/// A replayed announcement only causes a dial, which fails when the handshake shows a different key.
 /// </remarks>
-/// <param name="self">Our own key id: we hear ourselves, too.</param>
+/// <param name="self">The key id of this node, which also receives its own announcements.</param>
 internal sealed class LocalPeers(KeyId self)
 {
     private readonly KnownKeys _known = new(KeysMax);
-    private readonly Dictionary<KeyId, HashSet<ContentHash>> _introduced = [];   // apart, so that hearsay takes no known key's place
+    // Keys from peer exchange are stored separately, so that they cannot evict known keys.
+    private readonly Dictionary<KeyId, HashSet<ContentHash>> _introduced = [];
     private readonly Dictionary<(string Host, int Port), Heard> _heard = [];
     private TimeSpan _countedFrom;
     private int _computed;
 
-    /// <summary>Nodes heard of late.</summary>
+    /// <summary>The number of nodes that have announced themselves recently.</summary>
     public int Count => _heard.Count;
 
-    /// <summary>A node is heard. Answers its key if it is known here, and was not heard like that before.</summary>
-    /// <param name="host">Its address, as it stands in a URI.</param>
-    /// <param name="said">What it says.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Handles a received announcement. Returns the sender's key id if the key is known and the announcement is new, otherwise null.</summary>
+    /// <param name="host">The sender's address, formatted as the host of a URI.</param>
+    /// <param name="said">The announcement.</param>
+    /// <param name="now">The current time.</param>
     public KeyId? Hear(string host, Announcement said, TimeSpan now)
     {
         var place = (host, said.Port);
@@ -36,28 +37,30 @@ internal sealed class LocalPeers(KeyId self)
         if (!MayCompute(now) || said.IsOf(self)) return null;
         var key = _known.Find(said.IsOf) ?? _introduced.Keys.Where(said.IsOf).Cast<KeyId?>().FirstOrDefault();
         foreach (var (silent, heard) in _heard) if (now - heard.At > HeardLasts) _heard.Remove(silent);
-        // Nobody takes a neighbour's place by using his address.
+        // A stranger must not replace a known node by using that node's address.
         if (key is null && _heard.GetValueOrDefault(place)?.Key is not null) return null;
         if (_heard.Count >= HeardMax && !_heard.ContainsKey(place)) _heard.Remove(_heard.MinBy(h => (h.Value.Key is not null, h.Value.At)).Key);
         _heard[place] = new(said, key, now);
         return key;
     }
 
-    /// <summary>A key takes part in an object; false if that was known.</summary>
+    /// <summary>Records that a key syncs an object. Returns false if that was already known.</summary>
     public bool Learn(KeyId key, ContentHash topic)
     {
         Recognize(key);
         return _known.Add(key, topic);
     }
 
-    /// <summary>A key may be asked for every object.</summary>
+    /// <summary>Records that a key may be asked for every object.</summary>
     public void LearnForAll(KeyId key)
     {
         Recognize(key);
         _known.AddForAll(key);
     }
 
-    /// <summary>Members say that a key takes part in these objects, and in no others. Answers whether it has been heard here.</summary>
+    /// <summary>
+    /// Replaces the objects that, according to peer exchange, a key syncs. Returns true if the key was stored and is present on the local network.
+    /// </summary>
     public bool Introduce(KeyId key, IReadOnlyCollection<ContentHash> topics)
     {
         _introduced.Remove(key, out var before);
@@ -67,12 +70,12 @@ internal sealed class LocalPeers(KeyId self)
         return _heard.Values.Any(heard => heard.Key == key);
     }
 
-    /// <summary>The object is not here any more.</summary>
+    /// <summary>Removes an object that this node has dropped.</summary>
     public void Forget(ContentHash topic) => _known.Forget(topic);
 
     public bool TakesPart(KeyId key, ContentHash topic) => _known.TakesPart(key, topic) || _introduced.GetValueOrDefault(key)?.Contains(topic) == true;
 
-    /// <summary>Who of those that are near takes part in an object, and where each is called.</summary>
+    /// <summary>Returns the key ids and addresses of the nodes on the local network that sync an object.</summary>
     public IReadOnlyList<SwarmCandidate> Near(ContentHash topic, TimeSpan now) =>
     [
         .. from place in _heard
@@ -82,7 +85,7 @@ internal sealed class LocalPeers(KeyId self)
            select new SwarmCandidate(key, AddressOf(place.Key.Host, heard.Said, key)),
     ];
 
-    /// <summary>Everybody who is near, and how long ago he was heard. Strangers have no key.</summary>
+    /// <summary>Returns all nodes on the local network, with the time since their last announcement. The key is null for unknown nodes.</summary>
     public IReadOnlyList<(string At, KeyId? Key, TimeSpan Ago)> All(TimeSpan now) =>
     [
         .. from place in _heard
@@ -94,7 +97,7 @@ internal sealed class LocalPeers(KeyId self)
     private static string AddressOf(string host, Announcement said, KeyId key) =>
         $"ws://{host}:{said.Port}/{Announcement.KnockPath}/{Announcement.KnockOf(key, said.Nonce)}";
 
-    // He may have been heard before anybody told us of him.
+    // Tests the stored announcements against a new key, because the node may have announced itself before its key was known.
     private void Recognize(KeyId key)
     {
         if (_known.Contains(key)) return;
@@ -114,15 +117,17 @@ internal sealed class LocalPeers(KeyId self)
         public TimeSpan At { get; set; } = at;
     }
 
-    /// <summary>Keys that are recognized.</summary>
+    /// <summary>The maximum number of known keys, and also of keys from peer exchange.</summary>
     public const int KeysMax = 4096;
 
-    /// <summary>Nodes that are remembered. For a further one a stranger gives way, or who was not heard for longest.</summary>
+    /// <summary>
+    /// The maximum number of remembered nodes. At the limit, an unknown node is evicted first, otherwise the node that has been silent longest.
+    /// </summary>
     public const int HeardMax = 256;
 
-    /// <summary>How long a node counts as near after it was heard: it may be missed three times.</summary>
+    /// <summary>How long a node counts as present after its last announcement. This tolerates lost announcements for three intervals.</summary>
     public static readonly TimeSpan HeardLasts = 3.5 * Announcer.UsualPause;
 
-    // A few hundredths of a core. Who was passed over for that is heard again.
+    // This limit costs a few percent of one core. A node whose announcement is skipped will announce itself again.
     private const int ProofsPerSecondMax = 8 * KeysMax;
 }

@@ -6,67 +6,67 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Member whom a node has met, or was told of: what each has said of him.</summary>
+/// <summary>A member that this node has connected to or learned of through peer exchange, with the reports about that member.</summary>
 /// <remarks>
-/// Kept by who has said it, so that nobody changes another's word. What the member says of himself, and what this node has seen, is told to others;
-/// the rest is hearsay.
+/// Reports are stored per source, so that one source cannot overwrite another's report.
+/// Only the member's own report and this node's observations are forwarded to other peers. Third-party reports are not.
 /// </remarks>
-/// <param name="key">Who he is.</param>
+/// <param name="key">The member's key id.</param>
 internal sealed class Acquaintance(KeyId key)
 {
     private readonly Dictionary<KeyId, Introduction> _said = [];
 
     public KeyId Key => key;
 
-    /// <summary>The last day on which he was met, or told of, since any fixed one.</summary>
+    /// <summary>The last day on which the member was connected or reported, counted from any fixed day.</summary>
     public int Day { get; set; }
 
-    /// <summary>How often he was dialled in vain since there was news of him.</summary>
+    /// <summary>The number of unsuccessful dials since the last sign that the member may be reachable.</summary>
     public int Tries { get; set; }
 
-    /// <summary>When he is to be dialled again, unless he is connected.</summary>
+    /// <summary>The time of the next dial, if the member is not connected by then.</summary>
     public TimeSpan DialAt { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>The last dial while the member was away, and at how many addresses; null if there is none to repeat.</summary>
+    /// <summary>The time and the number of addresses of the last dial to the disconnected member. Null if no dial needs repeating.</summary>
     public (TimeSpan At, int Addresses)? Tried { get; set; }
 
-    /// <summary>When the last connection of this run ended.</summary>
+    /// <summary>The time at which the member's last connection ended, since this node started.</summary>
     public TimeSpan LeftAt { get; set; } = TimeSpan.MinValue;
 
-    /// <summary>Whether the member takes part in introductions, so that its key may be told without an address.</summary>
+    /// <summary>Whether the member takes part in peer exchange, so that its key may be shared even without an address.</summary>
     public bool HasAgreed => _said.ContainsKey(key);
 
-    /// <summary>What is said of him, by those who say it.</summary>
+    /// <summary>The reports about the member, by the key id of their source.</summary>
     public IReadOnlyDictionary<KeyId, Introduction> Said => _said;
 
-    /// <summary>Whether somebody has named an address.</summary>
+    /// <summary>Whether any report contains an address.</summary>
     public bool HasAddress => _said.Values.Any(said => said.Addresses.Count > 0);
 
-    /// <summary>The objects in which he takes part, as far as anybody says.</summary>
+    /// <summary>The objects that the member syncs, according to any report.</summary>
     public IEnumerable<ContentHash> Objects => _said.Values.SelectMany(said => said.Objects).Distinct();
 
-    /// <summary>Keeps what somebody says of him, in the place of what that one said before; false if it is the same.</summary>
-    /// <param name="teller">Who says so.</param>
-    /// <param name="self">This node, whose own word stays, like that of the member himself.</param>
-    /// <param name="said">What.</param>
+    /// <summary>Stores a report about the member, replacing the same source's earlier report. Returns false if the report is unchanged.</summary>
+    /// <param name="teller">The source of the report.</param>
+    /// <param name="self">The key id of this node. Its report and the member's own report are never evicted.</param>
+    /// <param name="said">The report.</param>
     public bool Take(KeyId teller, KeyId self, Introduction said)
     {
         if (_said.TryGetValue(teller, out var before) && before.Write().AsSpan().SequenceEqual(said.Write())) return false;
         var others = _said.Keys.Where(who => who != key && who != self).ToList();
-        // His own word is worth more than hearsay.
+        // The member's own report supersedes all third-party reports.
         if (teller == key) foreach (var who in others) _said.Remove(who);
         else if (teller != self && before is null && others.Count >= TellersMax) _said.Remove(others[0]);
         _said[teller] = said;
         return true;
     }
 
-    /// <summary>Keeps that the member takes part in introductions; false if that was known. Its addresses stay.</summary>
+    /// <summary>Records that the member takes part in peer exchange, without changing its addresses. Returns false if that was already known.</summary>
     public bool Agree() => _said.TryAdd(key, new(key, [], []));
 
-    /// <summary>Whether there is a way to find the member: an address, or a key that was introduced.</summary>
+    /// <summary>Returns true if the member can be found: an address is known, or a peer has introduced the member's key.</summary>
     public bool CanBeFound(KeyId self) => HasAddress || _said.Keys.Any(teller => teller != self);
 
-    /// <summary>Forgets that he took part in an object; false if nobody says so.</summary>
+    /// <summary>Removes an object from all reports. Returns false if no report mentioned the object.</summary>
     public bool Forget(ContentHash id)
     {
         var about = _said.Where(one => one.Value.Objects.Contains(id)).ToList();
@@ -74,11 +74,11 @@ internal sealed class Acquaintance(KeyId key)
         return about.Count > 0;
     }
 
-    /// <summary>What this node can vouch for: where he says that he is, and where it has reached him.</summary>
+    /// <summary>Returns the first-hand addresses: those that the member itself reported, and those at which this node has reached the member.</summary>
     public IReadOnlyList<string> ProvenAddresses(KeyId self) =>
         [.. ((KeyId[])[key, self]).SelectMany(who => _said.TryGetValue(who, out var said) ? said.Addresses : []).Distinct(StringComparer.Ordinal)];
 
-    /// <summary>Writes it for the store.</summary>
+    /// <summary>Serializes the member for the store.</summary>
     public byte[] Write()
     {
         byte[] day = new byte[sizeof(int)];
@@ -88,7 +88,7 @@ internal sealed class Acquaintance(KeyId key)
         static byte[] Part(KeyId teller, byte[] said) => [.. teller.Hash.ToBytes(), (byte)(said.Length >> 8), (byte)said.Length, .. said];
     }
 
-    /// <summary>Reads what was stored; false and the reason where it is damaged.</summary>
+    /// <summary>Deserializes a stored member. Returns false and the reason if the data is damaged.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out Acquaintance? read, out Reject why)
     {
         (read, why) = (null, new(RejectCode.Malformed, "a member who was met is cut short"));
@@ -111,5 +111,5 @@ internal sealed class Acquaintance(KeyId key)
     }
 
     private const int PartHead = ContentHash.SizeBytes + sizeof(ushort);
-    private const int TellersMax = 4;   // beside himself and this node
+    private const int TellersMax = 4;   // This counts third-party sources only, not the member or this node.
 }

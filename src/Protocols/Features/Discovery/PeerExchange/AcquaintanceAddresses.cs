@@ -3,23 +3,25 @@ using Hhs.Protocols.Doors;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Address at which a member is dialled.</summary>
+/// <summary>An address at which to dial a member.</summary>
 /// <param name="Address">The address.</param>
-/// <param name="Teller">The key whose quota pays for the dial.</param>
-/// <param name="IsDoor">Whether it leads through a relay.</param>
+/// <param name="Teller">The source of the address. The dial counts against that source's quota.</param>
+/// <param name="IsDoor">Whether the address leads through a blind relay.</param>
 internal readonly record struct AcquaintanceAddress(string Address, KeyId Teller, bool IsDoor);
 
-/// <summary>Addresses at which a member is dialled: those that were told, and the member's doors at this node's own relays.</summary>
+/// <summary>
+/// Chooses the addresses at which to dial a member: the reported addresses, and the member's doors (relay addresses) at this node's relays.
+/// </summary>
 /// <remarks>
-/// A door keeps its name when its relay gets another address, and two homes may know one relay by different addresses.
-/// A door that is at one of this node's relays already is tried only there.
+/// A door keeps its name when its relay's address changes, and two networks may know the same relay by different addresses.
+/// So a reported door is also tried at this node's own relays. A door that is already at one of those relays is tried only there.
 /// </remarks>
 internal static class AcquaintanceAddresses
 {
-    /// <summary>The addresses, doors first. Each counts for its best teller: this node, then the member, then others.</summary>
+    /// <summary>Returns the addresses, with relay addresses first. Each is attributed to its best source: this node, then the member, then others.</summary>
     /// <param name="member">The member.</param>
     /// <param name="self">This node's key id.</param>
-    /// <param name="own">This node's own addresses, with its doors.</param>
+    /// <param name="own">This node's own addresses, including those at relays.</param>
     /// <param name="networks">The networks that this machine is in.</param>
     public static IReadOnlyList<AcquaintanceAddress> Of(Acquaintance member, KeyId self, IReadOnlyList<string> own, IReadOnlyList<AddressRange> networks)
     {
@@ -31,10 +33,10 @@ internal static class AcquaintanceAddresses
         return [.. all.DistinctBy(one => one.Address).OrderByDescending(one => one.IsDoor)];
     }
 
-    /// <summary>Whether members in other networks can dial one of these.</summary>
+    /// <summary>Returns true if members in other networks can dial at least one of this node's addresses.</summary>
     public static bool CanBeCalled(IReadOnlyList<string> own) => own.Any(address => IsDoor(address) || ToldAddress.MayBeDialled(address, []));
 
-    // The user has named this node's relays, so the rule for told addresses does not apply to them.
+    // Returns the addresses to try for one reported address. This node's own relays skip the safety check, because the user configured them.
     private static string[] Ways(string told, IReadOnlyList<string> own, IReadOnlyList<AddressRange> networks)
     {
         string[] atOwnRelays = IsDoor(told) ? [.. own.Where(IsDoor).Select(door => RelayedAddress.Beside(door, new(told))).OfType<string>()] : [];

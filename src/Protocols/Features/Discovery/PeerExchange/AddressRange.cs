@@ -1,8 +1,8 @@
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Range of IP addresses: those that begin with the same bits, such as a network that this machine is in.</summary>
-/// <param name="One">One of them: 4 bytes, or 16 for IPv6.</param>
-/// <param name="SharedBits">How many bits are the same in all.</param>
+/// <summary>A range of IP addresses with a common prefix (a CIDR block), such as a network that this machine is in.</summary>
+/// <param name="One">Any address in the range: 4 bytes for IPv4, or 16 for IPv6.</param>
+/// <param name="SharedBits">The length of the prefix, in bits.</param>
 internal readonly record struct AddressRange(ReadOnlyMemory<byte> One, int SharedBits)
 {
     public bool Has(ReadOnlySpan<byte> address)

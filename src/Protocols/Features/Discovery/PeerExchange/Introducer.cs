@@ -6,28 +6,30 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Dial of a member for an object, as he or somebody else has told his address.</summary>
-/// <param name="Object">The object.</param>
-/// <param name="Candidate">Whom, and where.</param>
-/// <param name="IsForDirect">Whether he is connected through a door, and is to be reached without it.</param>
+/// <summary>A request to dial a member for an object, at an address known through peer exchange.</summary>
+/// <param name="Object">The object to sync.</param>
+/// <param name="Candidate">The member's key id and address.</param>
+/// <param name="IsForDirect">True if the member is connected through a blind relay, and the dial is an attempt to connect directly.</param>
 internal readonly record struct AcquaintanceDial(ContentHash Object, SwarmCandidate Candidate, bool IsForDirect);
 
-/// <summary>Introductions of one node: whom it tells of whom, and which addresses that it was told it dials.</summary>
+/// <summary>Peer exchange of one node. It decides which members to introduce to which peers, and which reported addresses to dial.</summary>
 /// <remarks>
-/// Each peer is told, for each object that it shares with this node, of a few others who took part in it: where there is news, and seldom.
-/// Who they are follows from the keys and from chance: in a crowd everybody knows some, and nobody is known to all. A teller who lies has this node dial
-/// around: a few times a minute, and never where <see cref="ToldAddress"/> forbids it. Source: docs/protocol/peer-exchange.md.
+/// For each shared object, a peer receives introductions to a few other members. They are sent only after a change, and at a limited rate.
+/// The choice is a pseudo-random function of the keys, so in a large group every node knows some members and no member is known to all.
+/// A lying peer can cause only a few dials a minute, and none to an address that <see cref="ToldAddress"/> forbids.
+/// Source: docs/protocol/peer-exchange.md.
 /// </remarks>
 /// <param name="self">This node's key id.</param>
-/// <param name="peersWanted">With so many peers of an object, no further member is dialled for it.</param>
+/// <param name="peersWanted">The number of connected peers at which no further member is dialled for an object.</param>
 internal sealed class Introducer(KeyId self, int peersWanted)
 {
     private readonly Dictionary<KeyId, Acquaintance> _known = [];
     private readonly Dictionary<ContentHash, Circle> _circles = [];
     private readonly Dictionary<PeerId, Companion> _company = [];
-    private readonly Dictionary<ContentHash, int> _peers = [];   // connections that carry an object
+    private readonly Dictionary<ContentHash, int> _peers = [];   // The number of connections that sync each object.
     private readonly RequestQuota<KeyId> _dials = new(DialsPerMinuteMax, TimeSpan.FromMinutes(1));
-    private readonly RequestQuota<KeyId> _hearsayRedials = new(DialsPerMinuteMax / 2, TimeSpan.FromMinutes(1));   // the rest is for the teller's news
+    // Redials of third-party addresses may use only half of a source's quota. The other half is reserved for its new reports.
+    private readonly RequestQuota<KeyId> _hearsayRedials = new(DialsPerMinuteMax / 2, TimeSpan.FromMinutes(1));
     private readonly RequestQuota<KeyId> _provenDials = new(ProvenDialsPerMinuteMax, TimeSpan.FromMinutes(1));
     private readonly RequestQuota<KeyId> _told = new(ToldPerMinuteMax, TimeSpan.FromMinutes(1));
     private HashSet<ContentHash> _carried = [];
@@ -35,31 +37,33 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     private long _news;
     private int _today;
 
-    /// <summary>Whether this node speaks to the local network.</summary>
-    /// <remarks>There a key is enough to find a member, so members without an address are introduced, too.</remarks>
+    /// <summary>Whether this node uses local network discovery.</summary>
+    /// <remarks>On the local network a key is enough to find a member, so members without an address are introduced too.</remarks>
     public bool IsNear { get; set; }
 
-    /// <summary>The keys of all members that are known.</summary>
+    /// <summary>The key ids of all known members.</summary>
     public IEnumerable<KeyId> Keys => _known.Keys;
 
-    /// <summary>Members that are known.</summary>
+    /// <summary>The number of known members.</summary>
     public int Count => _known.Count;
 
-    /// <summary>Members of whom there was news since the caller last emptied this: to be stored, or removed where <see cref="Find"/> has none.</summary>
+    /// <summary>
+    /// The members that changed since the caller last cleared this set. The caller stores each, or deletes it if <see cref="Find"/> returns null.
+    /// </summary>
     public HashSet<KeyId> Changed { get; } = [];
 
-    /// <summary>What is known of a member; null for nothing.</summary>
+    /// <summary>Returns the member with this key id, or null if the member is unknown.</summary>
     public Acquaintance? Find(KeyId key) => _known.GetValueOrDefault(key);
 
-    /// <summary>Takes up what an earlier run has stored.</summary>
+    /// <summary>Adds a member that was stored before a restart, unless the member has expired or the table is full.</summary>
     public void Restore(Acquaintance member, int today)
     {
         bool isKept = today - member.Day <= DaysMax && _known.Count < KnownMax && _known.TryAdd(member.Key, member);
-        if (!isKept) Changed.Add(member.Key);   // so it is removed
+        if (!isKept) Changed.Add(member.Key);   // This makes the caller delete the stored member.
         else if (member.Said.TryGetValue(self, out var seen)) foreach (var id in seen.Objects) CircleOf(id).Members.Add(member);
     }
 
-    /// <summary>These objects are carried now.</summary>
+    /// <summary>Sets the objects that this node syncs, and schedules dials to the members of newly added objects.</summary>
     public void Carry(IEnumerable<ContentHash> objects, TimeSpan now)
     {
         var before = _carried;
@@ -67,7 +71,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         foreach (var member in _known.Values) if (member.Objects.Any(id => _carried.Contains(id) && !before.Contains(id))) DialSoon(member, now);
     }
 
-    /// <summary>The object is not here any more, and who took part in it is nobody's business.</summary>
+    /// <summary>Forgets which members synced an object, because this node has dropped the object and must not reveal them.</summary>
     public void Forget(ContentHash id)
     {
         _circles.Remove(id);
@@ -78,9 +82,9 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         }
     }
 
-    /// <summary>This node is somewhere else, or was nowhere before: others are told, and those who could not be reached are dialled again.</summary>
-    /// <param name="own">Where others can dial it.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Sets this node's addresses. They are sent to all peers again, and disconnected members are redialled.</summary>
+    /// <param name="own">The addresses at which others can dial this node.</param>
+    /// <param name="now">The current time.</param>
     public void Move(IReadOnlyList<string> own, TimeSpan now)
     {
         _own = own;
@@ -89,15 +93,15 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         foreach (var member in _known.Values) DialSoon(member, now);
     }
 
-    /// <summary>A peer takes part in an object.</summary>
+    /// <summary>Records that a connected peer has started to sync an object.</summary>
     /// <param name="peer">The connection.</param>
-    /// <param name="key">Who it is.</param>
+    /// <param name="key">The peer's key id.</param>
     /// <param name="id">The object.</param>
-    /// <param name="dialled">Where we have dialled him; null if he has.</param>
-    /// <param name="isThroughDoor">Whether a relay passes on what is said.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="today">The day.</param>
-    /// <param name="takesIntroductions">Whether its hello says so.</param>
+    /// <param name="dialled">The address that this node dialled, or null for an inbound connection.</param>
+    /// <param name="isThroughDoor">Whether the connection runs through a blind relay.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="today">The current day number.</param>
+    /// <param name="takesIntroductions">Whether the peer's hello message announced support for peer exchange.</param>
     public void Joined(PeerId peer, KeyId key, ContentHash id, string? dialled, bool isThroughDoor, TimeSpan now, int today, bool takesIntroductions = false)
     {
         if (key == self) return;
@@ -110,11 +114,11 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         (member.Day, member.Tried) = (today, null);
         var circle = CircleOf(id);
         circle.Members.Add(member);
-        circle.Version++;   // that he is here is news, too
+        circle.Version++;   // Other peers should also learn that a known member is back.
         _news++;
     }
 
-    /// <summary>A peer takes part in an object no more, or is gone.</summary>
+    /// <summary>Records that a peer has stopped syncing an object, or has disconnected.</summary>
     public void Left(PeerId peer, ContentHash id, TimeSpan now)
     {
         if (!_company.TryGetValue(peer, out var companion) || !companion.Objects.Remove(id)) return;
@@ -126,7 +130,9 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         DialSoon(member, now + LostAgainAfter);
     }
 
-    /// <summary>Connected members count as met today. Else one whose connection has lasted for a month would be forgotten when it ends.</summary>
+    /// <summary>
+    /// Marks all connected members as seen today. Otherwise a member that was connected for a month would expire as soon as it disconnects.
+    /// </summary>
     public void DayIs(int today)
     {
         if (today == _today) return;
@@ -138,16 +144,16 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         }
     }
 
-    /// <summary>A peer has introduced somebody, or himself.</summary>
+    /// <summary>Handles an introduction from a peer, about another member or about the peer itself.</summary>
     public void Heard(PeerId from, Introduction said, TimeSpan now, int today)
     {
         if (said.Key == self || !_company.TryGetValue(from, out var teller) || !_told.TryTake(teller.Key, now)) return;
         bool isOwnWord = said.Key == teller.Key;
-        // In what he takes part himself is seen.
+        // Ignore the objects that a peer lists for itself, because this node sees directly which objects the peer syncs.
         var about = isOwnWord ? new(said.Key, said.Addresses, []) : new Introduction(said.Key, said.Addresses, said.Objects.Where(_carried.Contains));
         if (!isOwnWord && about.Objects.Count == 0) return;
         var member = MemberOf(said.Key, today);
-        DialSoon(member, now);   // also where it is no news: he may be back
+        DialSoon(member, now);   // Dial even if the report is unchanged, because the member may be back online.
         bool isNews = isOwnWord && about.Addresses.Count == 0 ? member.Agree() : member.Take(teller.Key, self, about);
         if (!isNews) return;
         member.Day = today;
@@ -157,13 +163,15 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         _news++;
     }
 
-    /// <summary>Whether a connection counts.</summary>
+    /// <summary>Returns true if the connection is tracked, which means that it syncs at least one object.</summary>
     public bool Has(PeerId peer) => _company.ContainsKey(peer);
 
-    /// <summary>The connections to which something may be told now.</summary>
+    /// <summary>Returns the connections that may have pending introductions and whose next send is due.</summary>
     public IReadOnlyList<PeerId> ToTell(TimeSpan now) => [.. _company.Where(one => one.Value.Heard != _news && one.Value.TellAt <= now).Select(one => one.Key)];
 
-    /// <summary>The objects about which there is news for a peer, each with whether others took part in it of whom he could be told.</summary>
+    /// <summary>
+    /// Returns the objects whose members changed since the last send to a peer, each with whether it has others to introduce. Schedules the next send.
+    /// </summary>
     public IReadOnlyList<(ContentHash Object, bool HasOthers)> NewsFor(PeerId peer, TimeSpan now, int today)
     {
         if (!_company.TryGetValue(peer, out var to)) return [];
@@ -176,11 +184,11 @@ internal sealed class Introducer(KeyId self, int peersWanted)
                    select (id, _circles[id].Members.Any(member => member.Key != to.Key && IsToldOf(member, today)))];
     }
 
-    /// <summary>What a peer is told.</summary>
+    /// <summary>Returns the introductions to send to a peer.</summary>
     /// <param name="peer">The connection.</param>
-    /// <param name="objects">The objects of <see cref="NewsFor"/> that it is to be about.</param>
-    /// <param name="isMember">Whether a key may know of the others in one of them, and they of it.</param>
-    /// <param name="today">The day.</param>
+    /// <param name="objects">The objects to cover, chosen from the result of <see cref="NewsFor"/>.</param>
+    /// <param name="isMember">Returns whether a key may learn of an object's other members, and be introduced to them.</param>
+    /// <param name="today">The current day number.</param>
     public IReadOnlyList<Introduction> Tell(PeerId peer, IEnumerable<ContentHash> objects, Func<ContentHash, KeyId, bool> isMember, int today)
     {
         if (!_company.TryGetValue(peer, out var to)) return [];
@@ -189,7 +197,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         {
             if (!_circles.TryGetValue(id, out var circle)) continue;
             bool mayKnow = isMember(id, to.Key);
-            // An invited guest connects first, and comes in a moment later.
+            // Check again soon, because an invited guest connects first and becomes a member a moment later.
             if (!mayKnow && isMember(id, self) && to.Looks <= GuestLooksMax) (to.IsJudgedAgain, to.TellAt) = (true, to.LookedAt + TellFirstAfter);
             else to.Told[id] = circle.Version;
             if (!mayKnow) continue;
@@ -201,14 +209,14 @@ internal sealed class Introducer(KeyId self, int peersWanted)
                 shared.Add(id);
             }
         }
-        if (to.Objects.Any(id => HasNews(to, id))) to.Heard = -1;   // the rest has its turn later
+        if (to.Objects.Any(id => HasNews(to, id))) to.Heard = -1;   // The remaining objects are sent later.
         Introduction[] us = maySeeUs && (_own.Count > 0 || IsNear) ? [new(self, _own, [])] : [];
         return [.. us, .. about.Select(one => new Introduction(one.Key.Key, one.Key.ProvenAddresses(self), one.Value))];
     }
 
-    /// <summary>Whom to dial now, for what.</summary>
+    /// <summary>Returns the dials that are due, and schedules their retries.</summary>
     /// <param name="networks">The networks that this machine is in.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time.</param>
     public IReadOnlyList<AcquaintanceDial> Dial(IReadOnlyList<AddressRange> networks, TimeSpan now)
     {
         var dials = new List<AcquaintanceDial>();
@@ -217,7 +225,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         return dials;
     }
 
-    /// <summary>When there is next something to tell or to dial; null if nothing is before there is news.</summary>
+    /// <summary>The time at which the next introduction or dial is due, or null if nothing is scheduled.</summary>
     public TimeSpan? NextAt
     {
         get
@@ -235,15 +243,16 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         ContentHash[] wanted = isForDirect ? [.. connections.SelectMany(one => one.Objects).Distinct()]
             : [.. member.Objects.Where(id => _carried.Contains(id) && !connections.Any(one => one.Objects.Contains(id)))];
         (member.DialAt, member.Tried) = (TimeSpan.MaxValue, null);
-        if (wanted.Length == 0) return;   // nothing in common, or all of it is shared already
+        if (wanted.Length == 0) return;   // The member has no object in common with this node, or all common objects are already syncing.
         if (connections.Count == 0) wanted = [.. wanted.Where(id => _peers.GetValueOrDefault(id) < peersWanted)];
         var addresses = AcquaintanceAddresses.Of(member, self, _own, networks).Where(one => !(isForDirect && one.IsDoor)).ToList();
         if (addresses.Count == 0) return;
-        if (connections.Count > 0 && !isForDirect) addresses = [addresses.MinBy(one => one.IsDoor)];   // he is asked over the connection that is there
+        // One address is enough, because the request will use the existing connection.
+        if (connections.Count > 0 && !isForDirect) addresses = [addresses.MinBy(one => one.IsDoor)];
         var allowed = wanted.Length == 0 ? [] : addresses.Where(one => MayDial(member, one.Teller, now)).ToList();
         foreach (var one in allowed.OrderBy(one => one.IsDoor))
             dials.AddRange(wanted.Select(id => new AcquaintanceDial(id, new(member.Key, one.Address), isForDirect)));
-        // Who has his turn later because there are peers enough, or his teller has caused dials enough, was not tried.
+        // Use the shortest back-off if an address was skipped, because the object has enough peers or the source's dial quota is used up.
         var pause = Pauses[allowed.Count < addresses.Count ? 0 : Math.Min(member.Tries, Pauses.Length - 1)];
         member.DialAt = now + (pause * (1 + (Spread(member) / 4)));
         if (wanted.Length > 0) member.Tries++;
@@ -257,7 +266,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         return (!isHearsayAgain || _hearsayRedials.TryTake(teller, now)) && _dials.TryTake(teller, now);
     }
 
-    // Another peer of an object is no reason to wait: it may be cut off from the member, too.
+    // Shortens the back-off for disconnected members whose objects have too few peers.
+    // Having one other peer is not enough, because that peer may be cut off from the member too.
     private void HastenMissed()
     {
         bool canBeCalled = AcquaintanceAddresses.CanBeCalled(_own);
@@ -275,14 +285,14 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         }
     }
 
-    // Of the objects that the member shares with this node.
+    // Returns the smallest number of connected peers among the objects that the member shares with this node.
     private int FewestPeers(Acquaintance member) =>
         member.Objects.Where(_carried.Contains).Select(id => _peers.GetValueOrDefault(id)).DefaultIfEmpty(int.MaxValue).Min();
 
-    // From 0 to 1, so that not everybody dials at one moment.
+    // Returns a fixed pseudo-random number from 0 to 1, so that nodes do not all dial at the same moment.
     private double Spread(Acquaintance member) => Distance(self, member.Key) / (double)uint.MaxValue;
 
-    // Keeps what this node itself has seen of a member; false if it knew that.
+    // Stores this node's own observation of a member. Returns false if nothing changed.
     private bool See(Acquaintance member, ContentHash id, string? dialled)
     {
         var before = member.Said.GetValueOrDefault(self);
@@ -303,7 +313,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
 
     private bool HasNews(Companion to, ContentHash id) => _circles.TryGetValue(id, out var circle) && to.Told.GetValueOrDefault(id) != circle.Version;
 
-    // Only of whom this node can vouch for, and who was here lately.
+    // A member is introduced to others only if it was seen recently, and has either a first-hand address or agreed to peer exchange.
     private bool IsToldOf(Acquaintance member, int today) => today - member.Day <= DaysMax && (member.HasAgreed || member.ProvenAddresses(self).Count > 0);
 
     private IEnumerable<Companion> ConnectionsOf(KeyId key) => _company.Values.Where(one => one.Key == key);
@@ -322,7 +332,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         return circle;
     }
 
-    // For one more somebody gives way who was only told of, or was not met for longest.
+    // Gets or adds a member. If the table is full, this evicts a member known only from third parties, or else the member seen least recently.
     private Acquaintance MemberOf(KeyId key, int today)
     {
         if (_known.TryGetValue(key, out var member)) return member;
@@ -338,20 +348,20 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         return member;
     }
 
-    /// <summary>Members who took part in an object while this node was there.</summary>
+    /// <summary>The members that this node has seen syncing one object.</summary>
     private sealed class Circle
     {
         public HashSet<Acquaintance> Members { get; } = [];
         public long Version { get; set; } = 1;
     }
 
-    /// <summary>A connection to a member.</summary>
+    /// <summary>The peer exchange state of one connection.</summary>
     private sealed class Companion(KeyId key, bool isThroughDoor)
     {
         public KeyId Key => key;
         public bool IsThroughDoor => isThroughDoor;
         public HashSet<ContentHash> Objects { get; } = [];
-        public Dictionary<ContentHash, long> Told { get; } = [];   // by object: the version of its circle
+        public Dictionary<ContentHash, long> Told { get; } = [];   // For each object, the version of its member set that was last sent.
         public Pace Pace { get; } = Pace.Allowing(TellAtOnceMax, TellEvery);
         public TimeSpan TellAt { get; set; }
         public long Heard { get; set; } = -1;
@@ -360,29 +370,31 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         public bool IsJudgedAgain { get; set; }
     }
 
-    /// <summary>Members that are remembered.</summary>
+    /// <summary>The maximum number of remembered members.</summary>
     public const int KnownMax = 1024;
 
-    /// <summary>How long a member who is not met is remembered, in days.</summary>
+    /// <summary>The number of days for which a member is remembered after it was last seen.</summary>
     public const int DaysMax = 30;
 
-    /// <summary>Others of whom a peer is told for each object.</summary>
+    /// <summary>The maximum number of members that are introduced to a peer per object.</summary>
     public const int OthersMax = 7;
 
-    /// <summary>Dials for what one teller has told.</summary>
+    /// <summary>The maximum number of dials per minute to addresses from one source.</summary>
     public const int DialsPerMinuteMax = 8;
 
-    /// <summary>Dials of addresses at which this node has reached a member before, all together.</summary>
+    /// <summary>The maximum total number of dials per minute to addresses at which this node has reached a member before.</summary>
     public const int ProvenDialsPerMinuteMax = 48;
 
-    /// <summary>Introductions that are taken of one teller. Further ones are passed over: he tells them again.</summary>
+    /// <summary>
+    /// The maximum number of introductions accepted per minute from one source. Further ones are ignored, and the source repeats them later.
+    /// </summary>
     public const int ToldPerMinuteMax = 256;
 
     private const int GuestLooksMax = 5;
-    private const int TellAtOnceMax = 3;   // times that a peer is told something, before the pace holds
+    private const int TellAtOnceMax = 3;   // The number of sends to a peer that are allowed before the rate limit applies.
     private static readonly TimeSpan TellEvery = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TellAgainAfter = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan TellFirstAfter = TimeSpan.FromSeconds(1);   // most of what both share is known by then
+    private static readonly TimeSpan TellFirstAfter = TimeSpan.FromSeconds(1);   // By then, most objects that both sides share are known.
     private static readonly TimeSpan LostAgainAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan[] Pauses = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
 }

@@ -7,22 +7,23 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Introduction: who it is, where he may be dialled, and the objects in which he takes part.</summary>
+/// <summary>A peer exchange message that describes one member: its key id, its addresses and the objects that it syncs.</summary>
 /// <remarks>
-/// Shape: key id (32), number of addresses (1), each with its length (1), number of objects (1), their ids (32 each). What comes behind is passed over.
+/// Format: key id (32 bytes), address count (1), each address with its length (1), object count (1), object ids (32 each). Trailing bytes are ignored.
 /// Source: docs/protocol/peer-exchange.md.
 /// </remarks>
 internal sealed class Introduction
 {
-    /// <summary>Most addresses; further ones are left out when it is made, and refused when it is read.</summary>
+    /// <summary>The maximum number of addresses. The constructor drops further addresses, and parsing rejects a message with more.</summary>
     public const int AddressesMax = 4;
 
-    /// <summary>Most objects; further ones are left out.</summary>
+    /// <summary>The maximum number of objects. The constructor drops further objects.</summary>
     public const int ObjectsMax = byte.MaxValue;
 
-    /// <param name="key">Who it is.</param>
-    /// <param name="addresses">Where he may be dialled.</param>
-    /// <param name="objects">In what he takes part; none where he introduces himself.</param>
+    /// <summary>Creates an introduction, without invalid or duplicate addresses.</summary>
+    /// <param name="key">The member's key id.</param>
+    /// <param name="addresses">The addresses at which the member may be dialled.</param>
+    /// <param name="objects">The objects that the member syncs. Empty if the member introduces itself.</param>
     public Introduction(KeyId key, IEnumerable<string> addresses, IEnumerable<ContentHash> objects)
     {
         Key = key;
@@ -36,7 +37,7 @@ internal sealed class Introduction
 
     public IReadOnlyList<ContentHash> Objects { get; }
 
-    /// <summary>Reads what a peer has sent; false and the reason where it is none.</summary>
+    /// <summary>Parses a received introduction. Returns false and the reason if the bytes are invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out Introduction? introduction, out Reject why)
     {
         (introduction, why) = (null, new(RejectCode.Malformed, "an introduction that is cut short"));
@@ -61,7 +62,7 @@ internal sealed class Introduction
         return true;
     }
 
-    /// <summary>Writes it.</summary>
+    /// <summary>Returns the encoded introduction.</summary>
     public byte[] Write()
     {
         var bytes = new List<byte>(ContentHash.SizeBytes * (2 + Objects.Count));
@@ -77,6 +78,6 @@ internal sealed class Introduction
         return [.. bytes];
     }
 
-    // Printable ASCII: each character is a byte.
+    // A valid address is printable ASCII, so its length in characters equals its length in bytes.
     private static bool IsValid(string address) => address.Length <= byte.MaxValue && DialAddress.IsValid(address);
 }

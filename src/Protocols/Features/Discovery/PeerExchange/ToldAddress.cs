@@ -4,30 +4,32 @@ using Hhs.Protocols.LocalDiscovery;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Rule for the addresses that members tell of one another: which are told, and which are dialled.</summary>
+/// <summary>Safety rules for addresses in peer exchange: which addresses may be shared, and which reported addresses may be dialled.</summary>
 /// <remarks>
-/// Whoever tells an address has others ask for a WebSocket there. So none may lead to this machine or be link-local, and one in a private network is dialled
-/// only from within. A name can lead anywhere. It is taken with TLS alone, where who is there has to prove the name before he is asked for anything.
+/// A peer that reports an address makes other nodes send a WebSocket request there. So an address must not be link-local or lead to this machine,
+/// and a private address is dialled only from inside its network. A host name can resolve to anything, so it is dialled only with TLS,
+/// where the server must prove the name before it receives a request.
 /// </remarks>
 internal static class ToldAddress
 {
-    /// <summary>Whether it is of use to others.</summary>
-    /// <remarks>A door is, also by a name without TLS: others call it at their own relays.</remarks>
+    /// <summary>Returns true if an address is useful to other members and may be shared.</summary>
+    /// <remarks>A relay address qualifies even with a host name and no TLS, because other members try it at their own relays.</remarks>
     public static bool MayBeTold(string address) => Leads(address, static uri => uri.Scheme == "wss" || RelayedAddress.IsDoor(uri), static _ => true);
 
-    /// <summary>Whether to dial what somebody has told.</summary>
-    /// <param name="address">The address.</param>
-    /// <param name="own">The networks that this machine is in, each by its own address there.</param>
+    /// <summary>Returns true if an address that a peer has reported is safe to dial.</summary>
+    /// <param name="address">The reported address.</param>
+    /// <param name="own">The networks that this machine is in, each given by this machine's own address in it.</param>
     public static bool MayBeDialled(string address, IReadOnlyList<AddressRange> own) => Leads(address, static uri => uri.Scheme == "wss", ip =>
     {
-        foreach (var network in own) if (network.One.Span.SequenceEqual(ip)) return false;   // this machine, as others call it
+        foreach (var network in own) if (network.One.Span.SequenceEqual(ip)) return false;   // The address is one of this machine's own.
         return !IsIn(Private, ip) || IsIn(own, ip);
     });
 
     private static bool Leads(string address, Func<Uri, bool> takesName, Func<byte[], bool> isUsable)
     {
         if (!Uri.TryCreate(address, UriKind.Absolute, out var uri) || !Schemes.Contains(uri.Scheme) || uri.UserInfo.Length + uri.Query.Length > 0) return false;
-        if (uri.AbsolutePath.StartsWith(Knock, StringComparison.Ordinal)) return false;   // good for minutes, and for neighbours alone
+        // A local discovery address is valid only for minutes, and only on the local network.
+        if (uri.AbsolutePath.StartsWith(Knock, StringComparison.Ordinal)) return false;
         return uri.HostNameType switch
         {
             UriHostNameType.Dns => takesName(uri) && IsWholeName(uri.IdnHost),
@@ -36,7 +38,8 @@ internal static class ToldAddress
         };
     }
 
-    // Some readers take a name that ends in a number for an IP address.
+    // Requires a dotted name other than localhost. The last label must start with a letter, because some parsers read a name that ends in a
+    // number as an IP address.
     private static bool IsWholeName(string name) =>
         name.TrimEnd('.').Split('.') is [_, .., { Length: > 0 } last] && char.IsAsciiLetter(last[0]) && last != "localhost";
 
@@ -46,7 +49,7 @@ internal static class ToldAddress
         return false;
     }
 
-    // An IPv4 address within one of IPv6 leads where it would alone.
+    // Returns the bytes of the host's IP address. An IPv4 address embedded in IPv6 is unwrapped, because it leads to the same host.
     private static byte[] BytesOf(Uri uri)
     {
         if (uri.HostNameType == UriHostNameType.IPv4) return Dotted(uri.DnsSafeHost);
@@ -74,7 +77,7 @@ internal static class ToldAddress
     private static readonly AddressRange[] AroundVersion4 =
         [Version6(96), Version6(96, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff), Version6(96, 0, 0x64, 0xff, 0x9b)];
 
-    // This machine, its link, and what is no address of one machine.
+    // The ranges that are never dialled: unspecified, loopback, link-local, multicast and reserved addresses.
     private static readonly AddressRange[] Close =
     [
         new(new byte[] { 0, 0, 0, 0 }, 8), new(new byte[] { 127, 0, 0, 0 }, 8), new(new byte[] { 169, 254, 0, 0 }, 16), new(new byte[] { 224, 0, 0, 0 }, 3),

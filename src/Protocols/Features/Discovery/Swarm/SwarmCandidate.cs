@@ -2,13 +2,13 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>Somebody who may be reached for a topic: a key and one address, as a tracker or a static list names them.</summary>
+/// <summary>A peer that may be dialled for a topic: a key id and one address, from a source such as a tracker or a static list.</summary>
 public readonly record struct SwarmCandidate(KeyId KeyId, string Address)
 {
-    /// <summary>The first part of the path at which a neighbour is called. The last part changes every few minutes.</summary>
+    /// <summary>The first path segment of an address from local network discovery. The token after it changes every few minutes.</summary>
     internal const string KnockPath = "near";
 
-    /// <summary>Whether this is the same neighbour at the same place, with another knock.</summary>
+    /// <summary>Returns true if both candidates are the same node at the same local network address, ignoring the token at the end of the path.</summary>
     internal bool Renews(SwarmCandidate other)
     {
         int path = Address.IndexOf($"/{KnockPath}/", StringComparison.Ordinal);

@@ -1,25 +1,25 @@
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>Effects of a swarm.</summary>
+/// <summary>An action that a topic's swarm asks its driver to perform.</summary>
 [EditorBrowsable(Never)] public abstract record SwarmEffect
 {
-    private SwarmEffect() { }   // closed: whoever carries effects out must know them all
+    private SwarmEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>Answer with <see cref="SwarmInput.TimerFired"/> after the time given; replaces the timer armed before.</summary>
+    /// <summary>Pass <see cref="SwarmInput.TimerFired"/> to the swarm after the given time. This replaces any earlier timer.</summary>
     public sealed record ArmTimer(TimeSpan After) : SwarmEffect;
 
-    /// <summary>Connect to the candidate for the topic, or ask it over a connection that is there.</summary>
+    /// <summary>Dial the candidate for the topic, or request the topic over an existing connection.</summary>
     /// <remarks>
-    /// Answered by <see cref="SwarmInput.PeerOpened"/>, <see cref="SwarmInput.Declined"/> or <see cref="SwarmInput.DialFailed"/>.
-    /// No answer counts as a failure after a while.
+    /// Report the result as <see cref="SwarmInput.PeerOpened"/>, <see cref="SwarmInput.Declined"/> or <see cref="SwarmInput.DialFailed"/>.
+    /// A dial without a result counts as failed after a timeout.
     /// </remarks>
-    /// <param name="Candidate">Whom.</param>
-    /// <param name="Failures">How often in a row that came to nothing before.</param>
+    /// <param name="Candidate">The peer and address to dial.</param>
+    /// <param name="Failures">The number of consecutive earlier failures of this candidate.</param>
     public sealed record Dial(SwarmCandidate Candidate, int Failures) : SwarmEffect;
 
-    /// <summary>Carry the topic over this connection no more.</summary>
+    /// <summary>Stop syncing the topic over this connection.</summary>
     public sealed record Leave(PeerId Peer) : SwarmEffect;
 
-    /// <summary>Ask discovery for candidates; answered by <see cref="SwarmInput.CandidatesFound"/>, or not at all.</summary>
+    /// <summary>Ask discovery for candidates. Report any result as <see cref="SwarmInput.CandidatesFound"/>.</summary>
     public sealed record Discover : SwarmEffect;
 }

@@ -2,41 +2,41 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>Inputs of a swarm.</summary>
-/// <param name="Now">Time since any fixed start; never goes back between two inputs.</param>
+/// <summary>An event that drives a topic's swarm.</summary>
+/// <param name="Now">The current time, measured from any fixed start. It must never decrease.</param>
 [EditorBrowsable(Never)] public abstract record SwarmInput(TimeSpan Now)
 {
-    /// <summary>What kept us from a key is over: its candidates are tried at once, as if they had never failed.</summary>
+    /// <summary>The key may be reachable again, so the back-off of its candidates is reset.</summary>
     public sealed record Reachable(KeyId KeyId, TimeSpan Now) : SwarmInput(Now);
 
-    /// <summary>The topic is wanted from now on: find peers for it.</summary>
+    /// <summary>The topic is now needed, so the swarm starts to find peers for it.</summary>
     public sealed record Activated(TimeSpan Now) : SwarmInput(Now);
 
-    /// <summary>Discovery named these; known ones are no news.</summary>
+    /// <summary>Discovery has found these candidates. Candidates that are already known keep their back-off.</summary>
     public sealed record CandidatesFound(IReadOnlyList<SwarmCandidate> Candidates, TimeSpan Now) : SwarmInput(Now);
 
-    /// <summary>Nobody dials for the topic any more; who is connected stays until closed.</summary>
+    /// <summary>The swarm stops dialling for the topic. Existing connections stay until they are closed.</summary>
     public sealed record Deactivated(TimeSpan Now) : SwarmInput(Now);
 
-    /// <summary>The peer is connected and has said that it does not share the topic.</summary>
+    /// <summary>The peer is connected, but has replied that it does not share the topic.</summary>
     public sealed record Declined(KeyId KeyId, TimeSpan Now) : SwarmInput(Now);
 
-    /// <summary>A dial asked for by <see cref="SwarmEffect.Dial"/> came to nothing.</summary>
+    /// <summary>A dial that <see cref="SwarmEffect.Dial"/> requested has failed.</summary>
     public sealed record DialFailed(SwarmCandidate Candidate, TimeSpan Now) : SwarmInput(Now);
 
-    /// <summary>A connection carries the topic from now on, whoever dialled.</summary>
+    /// <summary>A connection has started to sync the topic, regardless of which side dialled.</summary>
     /// <param name="Peer">The connection.</param>
-    /// <param name="KeyId">Who is at its other end, proved by the handshake.</param>
-    /// <param name="Now">When.</param>
+    /// <param name="KeyId">The key id that the peer proved in the handshake.</param>
+    /// <param name="Now">The current time.</param>
     public sealed record PeerOpened(PeerId Peer, KeyId KeyId, TimeSpan Now) : SwarmInput(Now)
     {
-        /// <summary>Where we have dialled the peer; null if that is not known, or it has dialled.</summary>
+        /// <summary>The address at which this node dialled the peer. Null if the address is unknown or the connection is inbound.</summary>
         internal string? Dialled { get; init; }
     }
 
-    /// <summary>A connection is gone, or carries the topic no more.</summary>
+    /// <summary>A connection has closed, or has stopped syncing the topic.</summary>
     public sealed record PeerClosed(PeerId Peer, TimeSpan Now) : SwarmInput(Now);
 
-    /// <summary>The timer of <see cref="SwarmEffect.ArmTimer"/> has run out. A late one is harmless.</summary>
+    /// <summary>The timer that <see cref="SwarmEffect.ArmTimer"/> started has fired. A late timer is harmless.</summary>
     public sealed record TimerFired(TimeSpan Now) : SwarmInput(Now);
 }

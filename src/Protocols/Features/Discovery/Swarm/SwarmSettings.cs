@@ -1,46 +1,48 @@
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>Sizes and paces of one topic's swarm.</summary>
+/// <summary>Limits and intervals for finding and dialling the peers of one topic.</summary>
 public sealed record SwarmSettings
 {
-    /// <summary>The defaults.</summary>
+    /// <summary>The default settings.</summary>
     public static readonly SwarmSettings Default = new();
 
-    /// <summary>Candidates remembered; when full, a new one takes the place of the one that failed most often, and is dropped if none has.</summary>
+    /// <summary>
+    /// The maximum number of remembered candidates. At the limit, a new candidate replaces the one that failed most often, or is dropped if none has failed.
+    /// </summary>
     public int CandidatesMax { get; init; } = 128;
 
-    /// <summary>First pause before discovery is asked again while there are fewer peers than wanted.</summary>
-    /// <remarks>It doubles up to <see cref="DiscoverMax"/> while it names nobody new.</remarks>
+    /// <summary>The initial interval between discovery queries while the topic has too few peers.</summary>
+    /// <remarks>The interval doubles up to <see cref="DiscoverMax"/> while discovery finds no new candidate.</remarks>
     public TimeSpan DiscoverEvery { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Longest pause between two questions to discovery.</summary>
+    /// <summary>The maximum interval between discovery queries.</summary>
     public TimeSpan DiscoverMax { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>First pause before a further candidate is tried although there are enough peers.</summary>
-    /// <remarks>Doubles up to <see cref="ExploreMax"/>, and starts over when peers are lost.</remarks>
+    /// <summary>The initial interval between exploratory dials, which try a further candidate although the topic has enough peers.</summary>
+    /// <remarks>The interval doubles up to <see cref="ExploreMax"/>, and is reset when the topic has too few peers again.</remarks>
     public TimeSpan ExploreEvery { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Longest pause between two such tries.</summary>
+    /// <summary>The maximum interval between exploratory dials, which are made although the topic has enough peers.</summary>
     public TimeSpan ExploreMax { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>With so many peers or more, who was tried in addition is left again after <see cref="VisitFor"/>.</summary>
+    /// <summary>If the topic already has this many peers, a peer from an exploratory dial is dropped again after <see cref="VisitFor"/>.</summary>
     public int PeersMax { get; init; } = 24;
 
-    /// <summary>How long a peer that is not needed is talked to: enough to learn what it has.</summary>
+    /// <summary>How long to sync with a surplus peer. The time should be long enough to learn which changes the peer has.</summary>
     public TimeSpan VisitFor { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Dials under way at a time; the rest wait.</summary>
+    /// <summary>The maximum number of concurrent dials. Further candidates wait.</summary>
     public int DialsMax { get; init; } = 3;
 
-    /// <summary>A dial without an answer for so long has failed, and a connection that lasted as long was worth its dial.</summary>
+    /// <summary>The timeout of a dial. A connection that lasts at least this long also resets its candidate's back-off.</summary>
     public TimeSpan DialPatience { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>First pause before a candidate that failed is dialled again; doubles up to <see cref="RedialMax"/>.</summary>
+    /// <summary>The initial delay before a failed candidate is redialled. The delay doubles up to <see cref="RedialMax"/>.</summary>
     public TimeSpan RedialMin { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Longest pause before a candidate that failed is dialled again.</summary>
+    /// <summary>The maximum delay before a failed candidate is redialled.</summary>
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Peers that we dial for, as in the original.</summary>
+    /// <summary>The number of peers that the swarm tries to connect to. The default matches the TypeScript version.</summary>
     public int TargetPeers { get; init; } = 6;
 }

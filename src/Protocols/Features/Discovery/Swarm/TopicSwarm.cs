@@ -2,28 +2,28 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>Swarm of one topic: dials candidates, again after a pause that grows, and asks discovery for more while peers are few.</summary>
+/// <summary>State machine that keeps one topic connected to enough peers. It dials candidates with back-off, and asks discovery for more.</summary>
 /// <remarks>
-/// The original discovers once and never replaces a lost peer; so whoever wants to stay connected must dial
-/// again, which this does. Nodes that were parted, and found enough peers on their side meanwhile, would never meet again;
-/// so now and then one that is not connected is tried although there are enough. Several addresses of one peer are dialled with a short head start each.
-/// No clock, socket or thread in here.
+/// The TypeScript version runs discovery once and never replaces a lost peer, so this side must redial to stay connected.
+/// The swarm occasionally dials a further candidate even if it has enough peers. Otherwise two groups of nodes that were partitioned,
+/// and each found enough peers, would never reconnect. Several addresses of one peer are dialled with a short delay between them.
+/// This class uses no clock, socket or thread.
 /// </remarks>
-/// <param name="self">Our own key id, which is never dialled.</param>
-/// <param name="settings">Sizes and paces.</param>
+/// <param name="self">The key id of this node, which is never dialled.</param>
+/// <param name="settings">The limits and intervals.</param>
 [EditorBrowsable(Never)] public sealed class TopicSwarm(KeyId self, SwarmSettings settings)
 {
     private readonly Dictionary<SwarmCandidate, Attempts> _candidates = [];
     private readonly SortedDictionary<PeerId, Connection> _peers = [];
     private TimeSpan _discoverAt, _discoverPause, _exploreAt, _explorePause;
 
-    /// <summary>Whether the topic is wanted.</summary>
+    /// <summary>Whether the swarm is currently finding peers for the topic.</summary>
     public bool IsActive { get; private set; }
 
-    /// <summary>The connections that carry the topic.</summary>
+    /// <summary>The connections that sync the topic.</summary>
     public IReadOnlyCollection<PeerId> Peers => _peers.Keys;
 
-    /// <summary>Takes one input; answers what is to be done, in order.</summary>
+    /// <summary>Handles one input and returns the effects to perform, in order.</summary>
     public IReadOnlyList<SwarmEffect> Advance(SwarmInput input)
     {
         switch (input)
@@ -60,7 +60,7 @@ namespace Hhs.Protocols.Swarm;
             known.NamedAt = now;
             return;
         }
-        // After a night a neighbour would have dozens, and dialling them would keep all others waiting.
+        // Drop a local node's outdated addresses. Otherwise dozens would accumulate overnight, and dialling them would delay all other candidates.
         foreach (var (old, attempts) in _candidates) if (!attempts.IsDialling && candidate.Renews(old)) _candidates.Remove(old);
         if (_candidates.Count >= settings.CandidatesMax)
         {
@@ -72,12 +72,12 @@ namespace Hhs.Protocols.Swarm;
         _discoverPause = settings.DiscoverEvery;
     }
 
-    // Whoever dialled: the peer may have reached us while we tried to reach it.
+    // Also handles inbound connections, because the peer may have connected while this node was dialling it.
     private void Opened(SwarmInput.PeerOpened input)
     {
         var dialled = input.Dialled is { } address ? new SwarmCandidate(input.KeyId, address)
             : Dialling(input.KeyId) ?? _peers.GetValueOrDefault(input.Peer).Dialled;
-        // One that was tried although there were enough is left again where there are many: it has told us what it has.
+        // If there are many peers, a peer from an exploratory dial stays only long enough to exchange changes.
         bool visit = dialled is { } c && _candidates.GetValueOrDefault(c) is { IsExplored: true } && _peers.Count >= settings.PeersMax;
         _peers[input.Peer] = new(input.KeyId, dialled, input.Now, visit ? input.Now + settings.VisitFor : null);
         foreach (var (candidate, attempts) in _candidates) if (candidate.KeyId == input.KeyId) attempts.DialledAt = null;
@@ -92,7 +92,7 @@ namespace Hhs.Protocols.Swarm;
     private void Lost(Connection peer, TimeSpan now)
     {
         if (peer.Dialled is not { } candidate) return;
-        // Only a connection that lasted shows that dialling was worth it: one that is closed at once pauses longer each time.
+        // Only a long-lived connection resets the back-off, so the delay keeps growing for a peer that disconnects at once.
         if (now - peer.Since >= settings.DialPatience && _candidates.TryGetValue(candidate, out var attempts)) attempts.Failures = 0;
         Failed(candidate, now);
     }
@@ -125,7 +125,7 @@ namespace Hhs.Protocols.Swarm;
         }
         if (wanted > 0 && now >= _discoverAt)
         {
-            // Nobody new for long: ask less and less often, for a node may have thousands of topics that nobody else has.
+            // Back off while discovery finds no new candidate, because a node may have thousands of topics that no other node has.
             _discoverAt = now + _discoverPause;
             _discoverPause = Backoff.Next(_discoverPause, settings.DiscoverMax);
             effects.Add(new SwarmEffect.Discover());
@@ -150,13 +150,13 @@ namespace Hhs.Protocols.Swarm;
         return effects;
     }
 
-    // Who has failed least comes first. Of one peer's addresses, that is the one that was named last: he may have moved.
+    // Orders the candidates by fewest failures. Among one peer's addresses, the most recently discovered wins a tie, because the peer may have moved.
     private IEnumerable<KeyValuePair<SwarmCandidate, Attempts>> InOrder() =>
         _candidates.GroupBy(c => c.Key.KeyId).OrderBy(one => one.Min(c => c.Value.Failures))
             .SelectMany(one => one.OrderBy(c => c.Value.Failures).ThenByDescending(c => c.Value.NamedAt));
 
-    // The next moment at which there will be something to do. The swarm does not explore while peers are wanting.
-    // The moment to explore then passes, and naming it would wake us at once, for ever.
+    // Returns the next time at which the swarm has work. Past times are skipped: the swarm does not explore while it has too few peers,
+    // so an overdue exploration would make the timer fire at once, forever.
     private TimeSpan NextWake(TimeSpan now, int dialling, Dictionary<KeyId, Attempts> underWay)
     {
         var moments = _peers.Values.Select(p => p.LeaveAt).Concat(_candidates.Values.Select(a => a.DialledAt + settings.DialPatience)).OfType<TimeSpan>();
@@ -173,10 +173,10 @@ namespace Hhs.Protocols.Swarm;
         return moments.Where(at => at > now).Min();
     }
 
-    // One connection a key is enough.
+    // Returns the connected keys. These are not dialled, because one connection per key is enough.
     private HashSet<KeyId> Connected() => [.. _peers.Values.Select(p => p.KeyId)];
 
-    // For each key that is being dialled, the dial that began last.
+    // Returns the most recently started dial of each key that is being dialled.
     private Dictionary<KeyId, Attempts> UnderWay()
     {
         var last = new Dictionary<KeyId, Attempts>();
@@ -207,6 +207,6 @@ namespace Hhs.Protocols.Swarm;
 
     private readonly record struct Connection(KeyId KeyId, SwarmCandidate? Dialled, TimeSpan Since, TimeSpan? LeaveAt);
 
-    // An address that is dead costs as long as a dial may take. Source: RFC 8305, section 5.
+    // The delay before a peer's next address is dialled in parallel, because a dead address fails only at the timeout. Source: RFC 8305, section 5.
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
 }

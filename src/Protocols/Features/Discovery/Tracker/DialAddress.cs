@@ -1,13 +1,13 @@
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>The text of an address as trackers pass it on: <c>scheme://rest</c>.</summary>
+/// <summary>Syntax checks for the addresses that trackers exchange, which have the form <c>scheme://rest</c>.</summary>
 /// <remarks>
-/// Shape: a scheme as RFC 3986 spells it in lower case, then at least one printable ASCII character. Whether somebody is there
-/// shows only a dial. Source: docs/protocol/trackers.md.
+/// An address has a lower-case RFC 3986 scheme, and at least one printable ASCII character after the separator.
+/// These checks do not test whether the address is reachable. Source: docs/protocol/trackers.md.
 /// </remarks>
 [EditorBrowsable(Never)] public static class DialAddress
 {
-    /// <summary>Whether the text is an address that may be stored, passed on, or dialled.</summary>
+    /// <summary>Returns true if the text is a well-formed address that may be stored, forwarded or dialled.</summary>
     public static bool IsValid(string text)
     {
         int end = text.IndexOf(Separator, StringComparison.Ordinal);
@@ -17,7 +17,7 @@ namespace Hhs.Protocols.Tracker;
         return true;
     }
 
-    /// <summary>Whether the text is a scheme, such as <c>ws</c>.</summary>
+    /// <summary>Returns true if the text is a valid scheme, such as <c>ws</c>.</summary>
     public static bool IsScheme(ReadOnlySpan<char> text)
     {
         if (text.Length is 0 or > TrackerLimits.SchemeCharsMax || !char.IsAsciiLetterLower(text[0])) return false;
@@ -25,7 +25,7 @@ namespace Hhs.Protocols.Tracker;
         return true;
     }
 
-    /// <summary>Whether the address begins with one of the schemes.</summary>
+    /// <summary>Returns true if the address has one of the given schemes.</summary>
     public static bool HasScheme(string address, IReadOnlyCollection<string> schemes)
     {
         foreach (string scheme in schemes)

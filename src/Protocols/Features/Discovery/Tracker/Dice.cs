@@ -4,10 +4,10 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Choices out of a source of random bytes.</summary>
+/// <summary>Random numbers, shuffles and draws, based on a source of random bytes.</summary>
 internal sealed class Dice(IRandomSource random)
 {
-    /// <summary>A number from 0 up to, and without, the bound. Of 64 bits, so that the remainder favours nobody noticeably.</summary>
+    /// <summary>Returns a random number that is at least 0 and less than the bound. It uses 64 random bits, so the modulo bias is negligible.</summary>
     public int Below(int bound)
     {
         Span<byte> bytes = stackalloc byte[8];
@@ -15,7 +15,7 @@ internal sealed class Dice(IRandomSource random)
         return (int)(BinaryPrimitives.ReadUInt64LittleEndian(bytes) % (ulong)bound);
     }
 
-    /// <summary>A number from 0 up to 1.</summary>
+    /// <summary>Returns a random number that is at least 0 and less than 1.</summary>
     public double Fraction() => Below(1 << 30) / (double)(1 << 30);
 
     public void Shuffle<T>(List<T> items)
@@ -28,7 +28,7 @@ internal sealed class Dice(IRandomSource random)
         }
     }
 
-    /// <summary>Takes one of the items out of the list.</summary>
+    /// <summary>Removes a random item from the list and returns it. The order of the remaining items may change.</summary>
     public T Draw<T>(List<T> items)
     {
         int at = Below(items.Count);

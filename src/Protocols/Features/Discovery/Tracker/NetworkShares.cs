@@ -2,13 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Announcements by the network that they came from, so that a full place is shared out between networks and not between keys.</summary>
+/// <summary>Tracker announcements grouped by source network, so that limited capacity is shared fairly between networks instead of keys.</summary>
 /// <remarks>
-/// A key costs nothing, an address in another network does. So the one who makes room is the newest of the network that has
-/// most, and only for a network that would still have less than that one. What follows: a network is cut only while none has
-/// more than it, so whoever is alone in its network is never pushed out, by however many keys.
-/// Somebody with as many networks as a topic has places can keep newcomers out, and still pushes nobody out. If the oldest or a random one gave way, a
-/// flood would win.
+/// Keys are free to create, but addresses in other networks are not. So eviction takes the newest announcement of the largest network,
+/// and only for a network that has at least two announcements fewer. A peer that is alone in its network is therefore never evicted.
+/// An attacker with as many networks as a topic has slots can keep newcomers out, but still cannot evict such a peer.
+/// Evicting the oldest or a random announcement would let a flood win.
 /// </remarks>
 internal sealed class NetworkShares
 {
@@ -39,7 +38,7 @@ internal sealed class NetworkShares
         Count--;
     }
 
-    /// <summary>Who makes room for one more of a network; false when that one is to be turned away instead.</summary>
+    /// <summary>Chooses the announcement to evict for a newcomer from the given network. Returns false if the newcomer must be rejected instead.</summary>
     public bool TryYield(string network, [NotNullWhen(true)] out Registration? who)
     {
         var (most, largest) = _bySize.Max;
@@ -48,7 +47,9 @@ internal sealed class NetworkShares
         return who is not null;
     }
 
-    /// <summary>At most so many of those that are wanted: one of each network in turn, the networks and their members in random order.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="most"/> matching announcements. If more match, they are drawn at random, round-robin across the networks.
+    /// </summary>
     public List<Registration> Sample(int most, Func<Registration, bool> wanted, Dice dice)
     {
         var groups = new List<List<Registration>>();
@@ -74,7 +75,7 @@ internal sealed class NetworkShares
     }
 }
 
-/// <summary>An announcement as the registry holds it.</summary>
+/// <summary>An announcement stored in the tracker's registry.</summary>
 internal sealed class Registration(string topic, string network, long serial)
 {
     public string Topic => topic;
@@ -83,7 +84,7 @@ internal sealed class Registration(string topic, string network, long serial)
     public string? Instance { get; init; }
     public TimeSpan Expires { get; set; }
 
-    // The order of arrival; announcing again does not change it.
+    // Orders announcements by their first arrival. Renewing an announcement does not change its position.
     public static readonly IComparer<Registration> ByAge = Comparer<Registration>.Create(static (a, b) => a.Serial.CompareTo(b.Serial));
 
     private long Serial => serial;

@@ -1,6 +1,6 @@
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Topics to ask a tracker for, in the order in which somebody wanted to know; each is in here once.</summary>
+/// <summary>First-in, first-out queue of the topics to look up at a tracker. Each topic is queued at most once.</summary>
 internal sealed class Questions
 {
     private readonly Queue<string> _order = new();
@@ -8,19 +8,19 @@ internal sealed class Questions
 
     public int Count => _order.Count;
 
-    /// <summary>Asks for peers of a topic with one of the schemes; one that waits already keeps its place.</summary>
+    /// <summary>Queues a lookup of peers that have an address with one of the schemes. A topic that is already queued keeps its position.</summary>
     public void Add(string topic, IEnumerable<string> schemes)
     {
         if (!_schemes.TryGetValue(topic, out var asked))
         {
-            if (_order.Count >= TopicsMax) return;   // whoever asks does so again before long
+            if (_order.Count >= TopicsMax) return;   // Dropping the lookup is safe, because the caller repeats it soon.
             _schemes.Add(topic, asked = new(StringComparer.Ordinal));
             _order.Enqueue(topic);
         }
         foreach (string scheme in schemes) if (asked.Count < TrackerLimits.SchemesMax) asked.Add(scheme);
     }
 
-    /// <summary>The next so many, in one request.</summary>
+    /// <summary>Removes up to <paramref name="topicsMax"/> topics from the queue and returns them as one query.</summary>
     public TrackerRequest.Query Take(int topicsMax)
     {
         var (topics, schemes) = (new List<string>(), new SortedSet<string>(StringComparer.Ordinal));
@@ -33,6 +33,6 @@ internal sealed class Questions
         return new(topics, [.. schemes.Take(TrackerLimits.SchemesMax)]);
     }
 
-    // A node asks for what it carries: this bounds its memory, not a stranger's wishes.
+    // The limit can be high, because a node looks up only its own topics. It bounds memory and is no defence against strangers.
     private const int TopicsMax = 262_144;
 }

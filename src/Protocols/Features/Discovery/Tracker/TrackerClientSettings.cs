@@ -1,32 +1,34 @@
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Paces and bounds of a tracker's client. HOCON: <c>hhs.tracker-client</c>.</summary>
+/// <summary>Limits and intervals of a tracker client. HOCON: <c>hhs.tracker-client</c>.</summary>
 public sealed record TrackerClientSettings
 {
-    /// <summary>The time that is asked for with an announcement; a third of what the tracker grants, it is made again.</summary>
+    /// <summary>The time to live requested for an announcement. The announcement is renewed after a third of the time that the tracker grants.</summary>
     public TimeSpan Ttl { get; init; } = TimeSpan.FromSeconds(180);
 
-    /// <summary>How long a question waits for others, to be asked together.</summary>
+    /// <summary>How long a lookup waits for further lookups, so that they can be sent in one request.</summary>
     public TimeSpan GatherFor { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Topics in one request; more make several.</summary>
+    /// <summary>The maximum number of topics in one request. More topics are split over several requests.</summary>
     public int TopicsPerRequestMax { get; init; } = 256;
 
-    /// <summary>Requests in a minute, after a few that may follow each other at once; further ones wait. A tracker of ours takes 600.</summary>
+    /// <summary>
+    /// The maximum number of requests per minute, after an initial burst. Further requests wait. This library's tracker allows 600 by default.
+    /// </summary>
     public int RequestsPerMinuteMax { get; init; } = 300;
 
-    /// <summary>Candidates taken of one topic from one answer, in random choice; further ones are dropped.</summary>
+    /// <summary>The maximum number of candidates taken per topic from one response. They are chosen at random.</summary>
     public int CandidatesMax { get; init; } = 64;
 
-    /// <summary>First pause before a tracker that did not answer is tried again; doubles up to <see cref="RetryMax"/>.</summary>
+    /// <summary>The initial delay before retrying a tracker that did not respond. The delay doubles up to <see cref="RetryMax"/>.</summary>
     public TimeSpan RetryMin { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Longest pause before a tracker that did not answer is tried again.</summary>
+    /// <summary>The maximum delay before retrying a tracker that did not respond.</summary>
     public TimeSpan RetryMax { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Longest wait for the answer to a request, from the dial on; then the connection is closed.</summary>
+    /// <summary>The timeout of a request, including the dial. When it expires, the connection is closed.</summary>
     public TimeSpan ExchangeTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Longest wait for the goodbye when a node stops.</summary>
+    /// <summary>The timeout for withdrawing the announcements when a node stops.</summary>
     public TimeSpan LeaveTimeout { get; init; } = TimeSpan.FromSeconds(1);
 }

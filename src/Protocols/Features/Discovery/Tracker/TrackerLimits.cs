@@ -2,47 +2,47 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Bounds on messages between a tracker and its clients.</summary>
+/// <summary>Limits on the messages between a tracker and its clients.</summary>
 /// <remarks>
-/// A message over a bound is refused as <see cref="RejectCode.OverLimit"/>, unless the bound says otherwise.
-/// The original has none, and its client says everything in one message. So these are well above what a node carries.
+/// A message over a limit is rejected with <see cref="RejectCode.OverLimit"/>, unless the limit's description says otherwise.
+/// The limits are generous, because the TypeScript version has none and its client sends all topics in one message.
 /// </remarks>
 [EditorBrowsable(Never)] public static class TrackerLimits
 {
-    /// <summary>Longest request, in bytes: that many topics with times of validity fit twice.</summary>
+    /// <summary>The maximum size of a request, in bytes. This is ample for <see cref="TopicsMax"/> topics with their times to live.</summary>
     public const int RequestBytesMax = 256 << 10;
 
-    /// <summary>Longest response that a client reads, in bytes.</summary>
+    /// <summary>The maximum size of a response that a client reads, in bytes.</summary>
     public const int ResponseBytesMax = 1 << 20;
 
-    /// <summary>Most topics in one request.</summary>
+    /// <summary>The maximum number of topics in one request.</summary>
     public const int TopicsMax = 1024;
 
-    /// <summary>Longest topic, in bytes of UTF-8. An object's id has 44; the original takes any text.</summary>
+    /// <summary>The maximum length of a topic, in UTF-8 bytes. An object's id has 44, but the TypeScript version accepts any text.</summary>
     public const int TopicBytesMax = 128;
 
-    /// <summary>Most addresses of one peer. An announcement with more is refused; of those in an answer the rest is dropped.</summary>
+    /// <summary>The maximum number of addresses of one peer. An announcement with more is rejected. In a response, further addresses are dropped.</summary>
     public const int AddressesMax = 8;
 
-    /// <summary>Longest address, in characters.</summary>
+    /// <summary>The maximum length of an address, in characters.</summary>
     public const int AddressCharsMax = 256;
 
-    /// <summary>Longest name of an instance, in UTF-16 units.</summary>
+    /// <summary>The maximum length of an instance name, in UTF-16 code units.</summary>
     public const int InstanceCharsMax = 64;
 
-    /// <summary>Most announcements of one topic by one key, each of another instance.</summary>
-    /// <remarks>A further one takes the place of the one that would expire first.</remarks>
+    /// <summary>The maximum number of instances that may announce one topic with the same key.</summary>
+    /// <remarks>A further announcement replaces the announcement that would expire first.</remarks>
     public const int InstancesMax = 8;
 
-    /// <summary>Most schemes in a query.</summary>
+    /// <summary>The maximum number of schemes in a query.</summary>
     public const int SchemesMax = 16;
 
-    /// <summary>Longest scheme, in characters.</summary>
+    /// <summary>The maximum length of a scheme, in characters.</summary>
     public const int SchemeCharsMax = 16;
 
-    /// <summary>Most peers of one topic that a client reads; the rest of an answer is dropped.</summary>
+    /// <summary>The maximum number of peers per topic that a client reads from a response. Further peers are dropped.</summary>
     public const int PeersReadMax = 1024;
 
-    /// <summary>Longest text of an error that a client keeps, in characters; the rest is cut off.</summary>
+    /// <summary>The length, in characters, to which a client truncates a tracker's error message.</summary>
     public const int ErrorCharsMax = 200;
 }

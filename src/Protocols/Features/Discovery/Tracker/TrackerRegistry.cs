@@ -4,53 +4,54 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Client of a tracker: its key, and the network that it asks from.</summary>
-/// <param name="KeyId">The key that the handshake proved.</param>
-/// <param name="Network">The network that the connection came from: what a full registry is shared out between.</param>
+/// <summary>The client that sent a request to a tracker.</summary>
+/// <param name="KeyId">The key id that the client proved in the handshake.</param>
+/// <param name="Network">The client's source network. A full registry shares its capacity between networks.</param>
 [EditorBrowsable(Never)] public readonly record struct TrackerAsker(KeyId KeyId, string Network);
 
-/// <summary>An announcement, for keeping it over a restart.</summary>
-/// <param name="Topic">The topic.</param>
-/// <param name="Peer">Who announced it.</param>
-/// <param name="Network">Where the announcement came from.</param>
-/// <param name="Expires">When it is forgotten, on the registry's clock.</param>
+/// <summary>A tracker announcement in a form that can be saved and restored after a restart.</summary>
+/// <param name="Topic">The announced topic.</param>
+/// <param name="Peer">The peer that announced the topic.</param>
+/// <param name="Network">The source network of the announcement.</param>
+/// <param name="Expires">The expiry time, on the registry's clock.</param>
 [EditorBrowsable(Never)] public sealed record TrackerRegistration(string Topic, TrackerPeer Peer, string Network, TimeSpan Expires)
 {
-    /// <summary>Which of the programs with that key; null if it did not say.</summary>
+    /// <summary>The name that distinguishes running programs with the same key, or null if the peer sent none.</summary>
     public string? Instance { get; init; }
 }
 
-/// <summary>Registry of a tracker: who announced which topics, until when.</summary>
+/// <summary>Registry of a tracker. It stores which peers have announced which topics, until the announcements expire.</summary>
 /// <remarks>
-/// Times are since any fixed start, and never go back. An announcement is of the key that the handshake proved, and of no
-/// other; a later one of the same key, instance and topic takes the place of the former, also with other addresses.
-/// What is full (a topic, or everything) is shared out between networks: the newest announcement of the network that has most
-/// makes room, for a network that would have less; else the newcomer is not listed. It is acknowledged all the same, since the
-/// protocol has no other word that the original's client understands, and is tried again when it announces again. Announcing
-/// again never needs room. An answer that cannot name all takes from each network in turn, so that keys without number from a few
-/// networks do not hide the others. Source: docs/protocol/trackers.md.
+/// <para>Times are measured from any fixed start, and must never decrease. A client can announce only the key that it proved in the handshake.
+/// A later announcement with the same key, instance and topic replaces the earlier one, even if the addresses differ or the registry is full.</para>
+/// <para>When a topic or the whole registry is full, the capacity is shared between networks. The newest announcement of the largest network is
+/// evicted for a newcomer from a smaller network. Otherwise the newcomer is not listed, and gets another chance when it renews.
+/// The request is acknowledged anyway, because the TypeScript client understands no other response.</para>
+/// <para>A response that cannot list all peers picks them round-robin across networks, so that many keys from a few networks cannot hide
+/// the other peers. Source: docs/protocol/trackers.md.</para>
 /// </remarks>
-/// <param name="settings">Bounds.</param>
-/// <param name="random">For samples.</param>
+/// <param name="settings">The limits.</param>
+/// <param name="random">The random source for sampling peers.</param>
 [EditorBrowsable(Never)] public sealed class TrackerRegistry(TrackerSettings settings, IRandomSource random)
 {
     private readonly Dictionary<string, NetworkShares> _topics = new(StringComparer.Ordinal);
-    private readonly Dictionary<KeyId, Dictionary<string, List<Registration>>> _ofKeys = [];   // by topic, one an instance
+    // Grouped by key and topic. Each list has one registration per instance.
+    private readonly Dictionary<KeyId, Dictionary<string, List<Registration>>> _ofKeys = [];
     private readonly NetworkShares _all = new();
     private readonly Dice _dice = new(random);
     private long _serial;
     private TimeSpan _sweptForRoom = TimeSpan.MinValue;
 
-    /// <summary>Announcements held, among them those that expired since the last sweep.</summary>
+    /// <summary>The number of stored announcements, including expired ones that have not been swept yet.</summary>
     public int Count => _all.Count;
 
-    /// <summary>Announcements that made room for others, since the start.</summary>
+    /// <summary>The total number of announcements that were evicted for others.</summary>
     public long Displaced { get; private set; }
 
-    /// <summary>Announcements that found no room, since the start.</summary>
+    /// <summary>The total number of announcements that were not stored for lack of capacity.</summary>
     public long TurnedAway { get; private set; }
 
-    /// <summary>Carries out a request.</summary>
+    /// <summary>Handles a request and returns the response.</summary>
     public TrackerResponse Answer(TrackerAsker asker, TrackerRequest request, TimeSpan now) => request switch
     {
         TrackerRequest.Announce announce => Announce(asker, announce, now),
@@ -59,7 +60,7 @@ namespace Hhs.Protocols.Tracker;
         _ => throw new UnreachableException(request.GetType().Name),
     };
 
-    /// <summary>Forgets what has expired; answers how many announcements that were.</summary>
+    /// <summary>Removes the expired announcements and returns their number.</summary>
     public int Sweep(TimeSpan now)
     {
         var expired = _all.All.Where(r => r.Expires <= now).ToList();
@@ -67,14 +68,14 @@ namespace Hhs.Protocols.Tracker;
         return expired.Count;
     }
 
-    /// <summary>What is held and has not expired, to be given to <see cref="Restore"/> after a restart.</summary>
+    /// <summary>Returns all unexpired announcements, for passing to <see cref="Restore"/> after a restart.</summary>
     public IReadOnlyList<TrackerRegistration> Registrations(TimeSpan now) =>
     [
         .. _all.All.Where(r => r.Expires > now).Order(Registration.ByAge)
             .Select(r => new TrackerRegistration(r.Topic, r.Peer, r.Network, r.Expires) { Instance = r.Instance }),
     ];
 
-    /// <summary>Takes back an announcement from before a restart, within the bounds of now; false if there is no room, or it has expired.</summary>
+    /// <summary>Restores a saved announcement, subject to the current limits. Returns false if the announcement has expired or does not fit.</summary>
     public bool Restore(TrackerRegistration registration, TimeSpan now)
     {
         var latest = now + settings.TtlMax;
@@ -93,7 +94,7 @@ namespace Hhs.Protocols.Tracker;
         {
             var (topic, asked) = announce.Entries[i];
             ttls[i] = Math.Max(settings.TtlMin.TotalSeconds, Math.Min(settings.TtlMax.TotalSeconds, asked));
-            // Who has no address cannot be dialled, and is not worth a place.
+            // A peer without an address cannot be dialled, so it is not stored.
             if (announce.Peer.Addresses.Count == 0) Forget(topic, asker.KeyId, announce.Instance);
             else Put(topic, announce.Peer, announce.Instance, asker.Network, now + TimeSpan.FromSeconds(ttls[i]), now);
         }
@@ -106,7 +107,7 @@ namespace Hhs.Protocols.Tracker;
         return new();
     }
 
-    // The asker itself is among the answers, as with the original.
+    // As in the TypeScript version, the result may include the requesting client itself.
     private TrackerResponse.QueryResponse Query(TrackerRequest.Query query, TimeSpan now)
     {
         var topics = query.Topics.Distinct(StringComparer.Ordinal).ToList();
@@ -153,7 +154,7 @@ namespace Hhs.Protocols.Tracker;
             return true;
         }
         if (former is null && mine.Count >= TrackerLimits.InstancesMax) former = mine.MinBy(r => r.Expires);
-        if (former is not null) Forget(former);   // its own place is free now, so there is room
+        if (former is not null) Forget(former);   // Removing the former announcement frees a slot for the new one.
         else if (!MakeRoom(_topics.GetValueOrDefault(topic), network, now))
         {
             TurnedAway++;
@@ -216,10 +217,10 @@ namespace Hhs.Protocols.Tracker;
         if (held.Count == 0) _ofKeys.Remove(key);
     }
 
-    // The original's words, which its users may look for.
+    // This is the wording of the TypeScript version, which its users may search for.
     private const string NotYourKey = "peer keyId does not match authenticated identity";
 
-    // What JSON adds to a peer and to an address, about.
+    // The approximate JSON overhead of a peer and of an address, in bytes.
     private const int PeerBytes = 80, AddressBytes = 3;
     private static readonly TimeSpan SweepForRoomEvery = TimeSpan.FromSeconds(1);
 }

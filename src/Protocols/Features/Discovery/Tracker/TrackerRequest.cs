@@ -6,42 +6,42 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Request to a tracker: one JSON object in UTF-8 inside the secure channel.</summary>
-/// <remarks>Shape: the parameter names are the wire's field names, in the order the original writes them. Source: docs/protocol/trackers.md.</remarks>
+/// <summary>A request to a tracker, sent as one UTF-8 JSON object over the secure channel.</summary>
+/// <remarks>The parameters match the JSON fields in name, and are in the TypeScript version's order. Source: docs/protocol/trackers.md.</remarks>
 [EditorBrowsable(Never)] public abstract record TrackerRequest
 {
-    private TrackerRequest() { }   // closed: the kinds below are all there are
+    private TrackerRequest() { }   // The private constructor limits the requests to the nested types.
 
-    /// <summary>The peer can be reached for these topics from now on.</summary>
-    /// <param name="Entries">Topics, each with its time; a topic named twice has the last one.</param>
-    /// <param name="Peer">Who announces: the key that the handshake proved, or the request is answered by an error.</param>
+    /// <summary>Announces that a peer can be reached for these topics.</summary>
+    /// <param name="Entries">The topics and their times to live. If a topic occurs twice, the last entry applies.</param>
+    /// <param name="Peer">The announcing peer. The tracker returns an error if this is not the key proved in the handshake.</param>
     public sealed record Announce(IReadOnlyList<AnnouncedTopic> Entries, TrackerPeer Peer) : TrackerRequest
     {
-        /// <summary>The running program, of several with one key; null if it does not say.</summary>
+        /// <summary>The name that distinguishes running programs with the same key, or null if the client sends none.</summary>
         public string? Instance { get; init; }
     }
 
-    /// <summary>The client cannot be reached for these topics any more.</summary>
+    /// <summary>Withdraws the client's announcements of these topics.</summary>
     public sealed record Leave(IReadOnlyList<string> Topics) : TrackerRequest
     {
-        /// <summary>As it was announced.</summary>
+        /// <summary>The instance name that was used in the announcements, or null if they had none.</summary>
         public string? Instance { get; init; }
     }
 
-    /// <summary>Who can be reached for these topics?</summary>
+    /// <summary>Asks for the peers that have announced these topics.</summary>
     /// <param name="Topics">The topics.</param>
-    /// <param name="Schemes">Only peers with an address of one of these; none means no such condition.</param>
+    /// <param name="Schemes">Restricts the result to peers that have an address with one of these schemes. An empty list means no restriction.</param>
     public sealed record Query(IReadOnlyList<string> Topics, IReadOnlyList<string> Schemes) : TrackerRequest;
 
-    /// <summary>Reads a request that a stranger sent. Never throws.</summary>
+    /// <summary>Parses an untrusted request. Returns false and the reason if the request is invalid. Never throws.</summary>
     /// <remarks>
-    /// Fields that it does not know are ignored. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>,
-    /// <see cref="RejectCode.Unsupported"/> for a type that it does not know.
+    /// Unknown fields are ignored. The errors are <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>,
+    /// and <see cref="RejectCode.Unsupported"/> for an unknown request type.
     /// </remarks>
     public static bool TryDecode(ReadOnlySpan<byte> utf8, [NotNullWhen(true)] out TrackerRequest? request, out Reject why) =>
         new TrackerRequestReader().TryRead(utf8, out request, out why);
 
-    /// <summary>Name for a running program, new at each start: 8 random bytes in Base64url.</summary>
+    /// <summary>Generates the instance name for one run of a program: 8 random bytes in Base64url.</summary>
     internal static string NewInstance(IRandomSource random)
     {
         Span<byte> bytes = stackalloc byte[8];
@@ -49,16 +49,16 @@ namespace Hhs.Protocols.Tracker;
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>Appends the JSON text, as the original writes it.</summary>
+    /// <summary>Appends the request as JSON, formatted as in the TypeScript version.</summary>
     public void Write(JsonBuffer to) => TrackerWriter.Write(this, to);
 }
 
-/// <summary>A topic and for how long an announcement of it is meant to hold.</summary>
-/// <param name="Topic">The topic: an object's id.</param>
-/// <param name="Ttl">In seconds; a tracker makes of it what its bounds allow.</param>
+/// <summary>A topic in an announcement, with its requested time to live.</summary>
+/// <param name="Topic">The topic, which is an object's id.</param>
+/// <param name="Ttl">The time to live, in seconds. The tracker clamps it to its own limits.</param>
 [EditorBrowsable(Never)] public readonly record struct AnnouncedTopic(string Topic, double Ttl);
 
-/// <summary>Somebody who announced a topic, with the addresses to be dialled.</summary>
-/// <param name="KeyId">The key.</param>
-/// <param name="Addresses">Addresses, each a <see cref="DialAddress"/>.</param>
+/// <summary>A peer that has announced a topic, with the addresses at which to dial it.</summary>
+/// <param name="KeyId">The peer's key id.</param>
+/// <param name="Addresses">The peer's addresses, each valid according to <see cref="DialAddress"/>.</param>
 [EditorBrowsable(Never)] public sealed record TrackerPeer(KeyId KeyId, IReadOnlyList<string> Addresses);

@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Parser of requests: whole, or not at all.</summary>
+/// <summary>Parser of tracker requests. Any invalid part makes the whole request invalid.</summary>
 internal ref struct TrackerRequestReader
 {
     private Reject _why;
@@ -113,8 +113,8 @@ internal ref struct TrackerRequestReader
         return items.Length <= most || Fail($"{items.Length} {field}, at most {most} allowed", RejectCode.OverLimit);
     }
 
-    // The original takes the text of a number for the number. A ttl that it has none of never expires
-    // there; here the request is refused.
+    // Like the TypeScript version, this accepts a number written as a string.
+    // A missing or invalid ttl is rejected, whereas in the TypeScript version such an announcement never expires.
     private static bool TryTtl(Literal? item, out double ttl)
     {
         ttl = (item as Literal.Number)?.Value ?? double.NaN;

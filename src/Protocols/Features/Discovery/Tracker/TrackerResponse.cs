@@ -4,43 +4,43 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Response of a tracker, and the last that it says on a connection.</summary>
-/// <remarks>Shape: as for <see cref="TrackerRequest"/>. Source: docs/protocol/trackers.md.</remarks>
+/// <summary>A tracker's response to a request. It is the last message that the tracker sends on a connection.</summary>
+/// <remarks>The encoding is the same as for <see cref="TrackerRequest"/>. Source: docs/protocol/trackers.md.</remarks>
 [EditorBrowsable(Never)] public abstract record TrackerResponse
 {
-    private TrackerResponse() { }   // closed: the kinds below are all there are
+    private TrackerResponse() { }   // The private constructor limits the responses to the nested types.
 
-    /// <summary>The announcement was heard.</summary>
-    /// <param name="Ttls">For each entry, in its order, the seconds after which it is forgotten unless it is announced again.</param>
+    /// <summary>Acknowledges an announcement.</summary>
+    /// <param name="Ttls">The granted time to live of each entry, in seconds and in the order of the request.</param>
     public sealed record AnnounceAck(IReadOnlyList<double> Ttls) : TrackerResponse;
 
-    /// <summary>The request was not carried out.</summary>
-    /// <param name="Message">Why, for a log.</param>
+    /// <summary>The tracker has rejected the request.</summary>
+    /// <param name="Message">The reason, intended for a log.</param>
     public sealed record Error(string Message) : TrackerResponse;
 
-    /// <summary>The client is forgotten for the topics.</summary>
+    /// <summary>Acknowledges that the client's announcements of the topics are withdrawn.</summary>
     public sealed record LeaveAck : TrackerResponse;
 
-    /// <summary>Who announced what.</summary>
-    /// <param name="Results">An item for each topic that was asked for.</param>
+    /// <summary>The peers that have announced the queried topics.</summary>
+    /// <param name="Results">One item for each queried topic.</param>
     public sealed record QueryResponse(IReadOnlyList<TopicPeers> Results) : TrackerResponse;
 
-    /// <summary>Reads what a tracker sent. Never throws.</summary>
+    /// <summary>Parses a tracker's response. Returns false and the reason if the response is invalid. Never throws.</summary>
     /// <remarks>
-    /// A peer that is none is left out, as are addresses and peers beyond the bounds; the rest of the answer counts.
-    /// Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>, <see cref="RejectCode.Unsupported"/>.
+    /// Invalid peers are skipped, as are addresses and peers beyond the limits. The rest of the response is still used.
+    /// The errors are <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/> and <see cref="RejectCode.Unsupported"/>.
     /// </remarks>
     public static bool TryDecode(ReadOnlySpan<byte> utf8, [NotNullWhen(true)] out TrackerResponse? response, out Reject why) =>
         TrackerResponseReader.TryRead(utf8, out response, out why);
 
-    /// <summary>Answer to a request that <see cref="TrackerRequest.TryDecode"/> refused, in the original's words.</summary>
+    /// <summary>Returns the error response for a request that <see cref="TrackerRequest.TryDecode"/> rejected, worded as in the TypeScript version.</summary>
     internal static Error ToUnreadable(Reject why) => new(why == BadInstance ? why.Detail : "invalid request");
 
     internal static readonly Reject BadInstance = new(RejectCode.Malformed, $"instance must be a string of 1 to {TrackerLimits.InstanceCharsMax} characters");
 
-    /// <summary>Appends the JSON text, as the original writes it.</summary>
+    /// <summary>Appends the response as JSON, formatted as in the TypeScript version.</summary>
     public void Write(JsonBuffer to) => TrackerWriter.Write(this, to);
 }
 
-/// <summary>A topic and who announced it.</summary>
+/// <summary>A topic and the peers that have announced it.</summary>
 [EditorBrowsable(Never)] public sealed record TopicPeers(string Topic, IReadOnlyList<TrackerPeer> Peers);

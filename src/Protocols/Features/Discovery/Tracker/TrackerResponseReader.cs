@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Parser of responses. What others had a tracker store is taken piece by piece, and bad pieces are left out.</summary>
+/// <summary>Parser of tracker responses. An invalid peer or address is skipped without failing the response, because third parties supplied it.</summary>
 internal static class TrackerResponseReader
 {
     public static bool TryRead(ReadOnlySpan<byte> utf8, [NotNullWhen(true)] out TrackerResponse? response, out Reject why)
@@ -68,7 +68,7 @@ internal static class TrackerResponseReader
         return addresses;
     }
 
-    // It ends up in a log, where it must not pass for another line.
+    // Truncates the text and replaces control characters, so that a tracker cannot forge lines in the log.
     private static string Cut(string text) => string.Concat(text.Take(TrackerLimits.ErrorCharsMax).Select(c => char.IsControl(c) ? '?' : c));
 
     private static bool Fail(string detail, out Reject why) => Reject.Refuse(RejectCode.Malformed, $"tracker response: {detail}", out why);

@@ -5,21 +5,21 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Schedule of a tracker's client: renews announcements in time, withdraws those of objects no longer carried, asks for peers.</summary>
+/// <summary>State machine of a tracker client. It renews announcements, withdraws those of dropped topics, and looks up peers.</summary>
 /// <remarks>
-/// One request is out at a time, and only so many in a minute, since a tracker counts them: a node of very many topics asks for them in
-/// turn. Questions go first, since somebody waits for them; then goodbyes; then announcements, those that are due soon together
-/// with those that are due. While questions wait, every other request is one of the others.
-/// A tracker that does not answer is tried again after pauses that grow.
-/// One that answers by an error is asked the next thing, and told the same again only after a pause.
-/// No clock, socket or thread in here. Source: docs/protocol/trackers.md.
+/// <para>Only one request is in flight at a time. Requests are rate-limited because the tracker counts them, so many topics are looked up in batches.
+/// Lookups have priority because a caller waits for them, then withdrawals, then announcements. Announcements that are due soon are sent along.
+/// While lookups are queued, every second request is a withdrawal or an announcement, if one is due.</para>
+/// <para>A tracker that does not respond is retried with back-off. After an error response the client continues with the next request,
+/// and repeats a rejected announcement only after a delay.</para>
+/// <para>This class uses no clock, socket or thread. Source: docs/protocol/trackers.md.</para>
 /// </remarks>
-/// <param name="self">Our own key, and the addresses to announce; without any nothing is announced.</param>
-/// <param name="settings">Paces and bounds.</param>
-/// <param name="random">For jitter, and the choice of candidates.</param>
+/// <param name="self">This node's key id and the addresses to announce. Without an address, nothing is announced.</param>
+/// <param name="settings">The limits and intervals.</param>
+/// <param name="random">The random source for jitter and for choosing candidates.</param>
 [EditorBrowsable(Never)] public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings settings, IRandomSource random)
 {
-    // Sorted, so that what one request holds does not depend on where a dictionary put it.
+    // These collections are sorted, so that the content of a request does not depend on hash order.
     private readonly SortedDictionary<string, Announced> _carried = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _leaving = new(StringComparer.Ordinal);
     private readonly Questions _asked = new();
@@ -33,20 +33,22 @@ namespace Hhs.Protocols.Tracker;
     private bool _hasAsked;
     private (bool IsKnown, TimeSpan? At) _firstDue;
 
-    /// <summary>Which of the programs with our key this is; null where several are announced as one.</summary>
+    /// <summary>The name that distinguishes this program from others with the same key. If null, the tracker treats such programs as one.</summary>
     public string? Instance { get; init; }
 
-    /// <summary>Requests that have failed since the last answer.</summary>
+    /// <summary>The number of failed requests since the last response.</summary>
     public int Failures => _failures;
 
-    /// <summary>What to say at the very end: leave for all that the tracker may still hold; null if that is nothing.</summary>
+    /// <summary>
+    /// Returns the request to send at shutdown, which withdraws the announcements that the tracker may still hold. Returns null if there are none.
+    /// </summary>
     public TrackerRequest? Goodbye()
     {
         string[] held = [.. _carried.Where(c => c.Value.IsHeld).Select(c => c.Key).Concat(_leaving).Take(TrackerLimits.TopicsMax)];
         return held.Length == 0 ? null : new TrackerRequest.Leave(held) { Instance = Instance };
     }
 
-    /// <summary>Takes one input; answers what is to be done, in order.</summary>
+    /// <summary>Handles one input and returns the effects to perform, in order.</summary>
     public IReadOnlyList<TrackerScheduleEffect> Advance(TrackerScheduleInput input)
     {
         var effects = new List<TrackerScheduleEffect>();
@@ -57,7 +59,7 @@ namespace Hhs.Protocols.Tracker;
                 _out = null;
                 OnAnswer(request, i.Response, i.Now, effects);
                 break;
-            case TrackerScheduleInput.Answered: break;   // to what is given up
+            case TrackerScheduleInput.Answered: break;   // Ignore the response to an abandoned request.
             case TrackerScheduleInput.Carried i: OnCarried(i.Topics, i.Now); break;
             case TrackerScheduleInput.Failed i: OnFailed(i.Now); break;
             case TrackerScheduleInput.Find i: OnFind(i); break;
@@ -89,7 +91,7 @@ namespace Hhs.Protocols.Tracker;
         foreach (string topic in carried)
         {
             _leaving.Remove(topic);
-            // Whoever is being left at this moment is announced after that.
+            // If a withdrawal of this topic is in flight, the new announcement is sent after it.
             if (!_carried.ContainsKey(topic)) _carried.Add(topic, new() { Due = now });
         }
         _firstDue = default;
@@ -105,7 +107,7 @@ namespace Hhs.Protocols.Tracker;
     {
         if (_out is TrackerRequest.Query query) foreach (string topic in query.Topics) _asked.Add(topic, query.Schemes);
         if (_out is TrackerRequest.Leave leave) foreach (string topic in leave.Topics) if (!_carried.ContainsKey(topic)) _leaving.Add(topic);
-        // After so long it has forgotten by itself.
+        // Skip the pending withdrawals, because the announcements have expired at the tracker by now.
         if (now - _answeredAt > TimeSpan.FromSeconds(GrantedMax)) _leaving.Clear();
         _out = null;
         _notBefore = now + Pause(_failures++);
@@ -116,7 +118,8 @@ namespace Hhs.Protocols.Tracker;
         switch (request, response)
         {
             case (TrackerRequest.Announce announce, TrackerResponse.AnnounceAck ack) when ack.Ttls.Count == announce.Entries.Count:
-                if (!ReferenceEquals(announce.Peer, _self)) break;   // of addresses that have changed since: it is due already
+                // The addresses have changed since the request, so a new announcement is already due.
+                if (!ReferenceEquals(announce.Peer, _self)) break;
                 for (int i = 0; i < ack.Ttls.Count; i++) OnConfirmed(announce.Entries[i].Topic, ack.Ttls[i], now);
                 break;
             case (TrackerRequest.Announce announce, TrackerResponse.Error error):
@@ -129,7 +132,7 @@ namespace Hhs.Protocols.Tracker;
             case (TrackerRequest.Query query, TrackerResponse.QueryResponse answer): OnPeers(query, answer, effects); break;
             case (_, TrackerResponse.Error error): effects.Add(new TrackerScheduleEffect.Refused(error.Message)); break;
             default:
-                // Not an answer to what was asked.
+                // The response does not match the request, which counts as a failure.
                 _out = request;
                 OnFailed(now);
                 return;
@@ -138,7 +141,7 @@ namespace Hhs.Protocols.Tracker;
         _answeredAt = now;
     }
 
-    // What is granted is only believed within the bounds that trackers have: else one could make us come all the time, or never.
+    // Schedules the renewal. The granted time is clamped, because a tracker could otherwise make this node renew constantly or never.
     private void OnConfirmed(string topic, double ttl, TimeSpan now)
     {
         if (!_carried.TryGetValue(topic, out var announced)) return;
@@ -188,7 +191,7 @@ namespace Hhs.Protocols.Tracker;
         return wake is null || due < wake ? due : wake;
     }
 
-    // Looked for again only after a change: a node may carry very many, and ask for each.
+    // Returns the earliest renewal time. It is cached, because a node may have very many topics, and each lookup would scan them all.
     private TimeSpan? FirstDue()
     {
         if (!_firstDue.IsKnown) _firstDue = (true, _carried.Count == 0 ? null : _carried.Values.Min(a => a.Due));
@@ -212,7 +215,7 @@ namespace Hhs.Protocols.Tracker;
             return new TrackerRequest.Leave(left) { Instance = Instance };
         }
         var due = _carried.Where(c => c.Value.Due <= now + Soon).OrderBy(c => c.Value.Due).Take(settings.TopicsPerRequestMax).ToList();
-        foreach (var (_, announced) in due) announced.IsHeld = true;   // from when it is sent it may be stored, whatever becomes of the answer
+        foreach (var (_, announced) in due) announced.IsHeld = true;   // The tracker may store the announcement even if the response is lost.
         return new TrackerRequest.Announce([.. due.Select(d => new AnnouncedTopic(d.Key, settings.Ttl.TotalSeconds))], _self) { Instance = Instance };
     }
 
@@ -228,6 +231,6 @@ namespace Hhs.Protocols.Tracker;
     private const int AtOnceMax = 30;
     private const double GrantedMin = 60, GrantedMax = 600;
 
-    // What is due within this time is announced along with what is due.
+    // Announcements that are due within this time are sent together with those that are due now.
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
 }

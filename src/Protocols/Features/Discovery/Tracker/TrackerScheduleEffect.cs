@@ -2,21 +2,21 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Effects of a <see cref="TrackerSchedule"/>.</summary>
+/// <summary>An action that a <see cref="TrackerSchedule"/> asks its driver to perform.</summary>
 [EditorBrowsable(Never)] public abstract record TrackerScheduleEffect
 {
-    private TrackerScheduleEffect() { }   // closed: whoever carries effects out must know them all
+    private TrackerScheduleEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>Answer with <see cref="TrackerScheduleInput.TimerFired"/> after the time given; replaces the timer armed before.</summary>
+    /// <summary>Pass <see cref="TrackerScheduleInput.TimerFired"/> to the schedule after the given time. This replaces any earlier timer.</summary>
     public sealed record ArmTimer(TimeSpan After) : TrackerScheduleEffect;
 
-    /// <summary>Send the request over a connection of its own.</summary>
-    /// <remarks>Answered by <see cref="TrackerScheduleInput.Answered"/> or <see cref="TrackerScheduleInput.Failed"/>.</remarks>
+    /// <summary>Send the request to the tracker over a new connection.</summary>
+    /// <remarks>Report the result as <see cref="TrackerScheduleInput.Answered"/> or <see cref="TrackerScheduleInput.Failed"/>.</remarks>
     public sealed record Exchange(TrackerRequest Request) : TrackerScheduleEffect;
 
-    /// <summary>These were named for the topic; none at all where nobody was. Nothing is proved until a handshake.</summary>
+    /// <summary>The tracker returned these candidates for the topic, possibly none. They are unverified until a handshake succeeds.</summary>
     public sealed record Found(string Topic, IReadOnlyList<SwarmCandidate> Candidates) : TrackerScheduleEffect;
 
-    /// <summary>The tracker carried out no request: it says why.</summary>
+    /// <summary>The tracker rejected a request with this error message.</summary>
     public sealed record Refused(string Message) : TrackerScheduleEffect;
 }

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Writer of requests and responses, as the original does it: no white space, fields in its order.</summary>
+/// <summary>JSON writer for tracker requests and responses. It matches the TypeScript version's output: no white space, and the same field order.</summary>
 internal static class TrackerWriter
 {
     public static void Write(TrackerRequest request, JsonBuffer to)
