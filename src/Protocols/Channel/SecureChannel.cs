@@ -44,7 +44,7 @@ namespace Hhs.Protocols.Channel;
     public int Seal(ReadOnlySpan<byte> message, Span<byte> frame)
     {
         int length = message.Length + Overhead;
-        if (frame.Length < length) throw new ArgumentException($"the frame takes {length} bytes", nameof(frame));
+        if (frame.Length < length) throw new ArgumentException($"the frame buffer must have at least {length} bytes", nameof(frame));
         Span<byte> nonce = stackalloc byte[12];
         WriteNonce(nonce, _sent++);
         _send.Seal(nonce, message, frame[..length]);
@@ -75,7 +75,7 @@ namespace Hhs.Protocols.Channel;
     {
         int length = frame.Length - Overhead;
         if (_broken || length < 0) return Broken(out why);
-        if (message.Length != length) throw new ArgumentException($"the message takes {length} bytes", nameof(message));
+        if (message.Length != length) throw new ArgumentException($"the message buffer must have exactly {length} bytes", nameof(message));
         Span<byte> nonce = stackalloc byte[12];
         WriteNonce(nonce, _received++);
         if (!_receive.TryOpen(nonce, frame, message)) return Broken(out why);
@@ -93,7 +93,7 @@ namespace Hhs.Protocols.Channel;
     private bool Broken(out Reject why)
     {
         _broken = true;
-        return Reject.Refuse(RejectCode.BadCiphertext, $"frame {_received} of the channel does not open", out why);
+        return Reject.Refuse(RejectCode.BadCiphertext, $"frame {_received} of the channel cannot be decrypted", out why);
     }
 
     private static void WriteNonce(Span<byte> nonce, ulong count)

@@ -22,7 +22,7 @@ internal static class IdentityBox
         byte[] key, ReadOnlySpan<byte> box, ReadOnlySpan<byte> t3, bool strict, [NotNullWhen(true)] out PublicKey? initiator, out Reject why)
     {
         initiator = null;
-        if (!TryDecrypt(key, box, out var plain)) return Reject.Refuse(RejectCode.BadCiphertext, "identity box of message 3", out why);
+        if (!TryDecrypt(key, box, out var plain)) return Reject.Refuse(RejectCode.BadCiphertext, "the identity in message 3 cannot be decrypted", out why);
         if (!FieldArray.TryRead(plain, 2, out var fields, out bool exact, out why)) return false;
         if (!PublicKey.TryDecode(fields[0].Span, out var named, out why)) return false;
         if (!ProvenKey.Check(named, fields[0].Span, fields[1].Span, t3, strict, exact, out why)) return false;

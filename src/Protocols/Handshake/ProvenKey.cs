@@ -22,6 +22,6 @@ internal static class ProvenKey
         bool strict, bool exact, out Reject why)
     {
         if (!strict || (exact && key.Serialized.Span.SequenceEqual(serialized))) return key.TryVerify(transcript, signature, refusesWeak: true, out why);
-        return Reject.Refuse(RejectCode.Malformed, "handshake message with more or other bytes than it needs", out why);
+        return Reject.Refuse(RejectCode.Malformed, "a handshake message is not in its canonical encoding", out why);
     }
 }

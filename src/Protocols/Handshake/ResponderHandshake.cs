@@ -28,14 +28,14 @@ namespace Hhs.Protocols.Handshake;
     {
         if (!FieldArray.TryRead(frame, 2, out var fields, out bool exact, out var why)) return HandshakeStep.Close(why);
         if (!LiteralReader.TryRead(fields[1].Span, HandshakeLimits.MessageBytesMax, out var json, out why)) return HandshakeStep.Close(why);
-        if (json is not Literal.Array names) return HandshakeStep.Close(RejectCode.Malformed, "key agreements of message 1 are no array");
+        if (json is not Literal.Array names) return HandshakeStep.Close(RejectCode.Malformed, "the key agreements in message 1 are not an array");
         if (names.Items.Length > HandshakeLimits.KemNamesMax)
             return HandshakeStep.Close(RejectCode.OverLimit, $"{names.Items.Length} key agreements in message 1");
 
         var agreement = FirstShared(names, out bool onlyNames);
-        if (agreement is null) return HandshakeStep.Close(RejectCode.Unsupported, "no key agreement of message 1 is known here");
+        if (agreement is null) return HandshakeStep.Close(RejectCode.Unsupported, "message 1 offers no supported key agreement");
         if (agreement.Strict && !(exact && onlyNames && fields[0].Length == HandshakeLimits.NonceBytes))
-            return HandshakeStep.Close(RejectCode.Malformed, "message 1 with more or other bytes than it needs");
+            return HandshakeStep.Close(RejectCode.Malformed, "message 1 is not in its canonical encoding");
         return SendMsg2(agreement, Transcript.Open(frame.Span));
     }
 
@@ -52,7 +52,7 @@ namespace Hhs.Protocols.Handshake;
     {
         var agreement = state.Agreement;
         if (!FieldArray.TryRead(frame, 2, out var fields, out bool exact, out var why)) return HandshakeStep.Close(why);
-        if (agreement.Strict && !exact) return HandshakeStep.Close(RejectCode.Malformed, "message 3 with more or other bytes than it needs");
+        if (agreement.Strict && !exact) return HandshakeStep.Close(RejectCode.Malformed, "message 3 is not in its canonical encoding");
         if (!agreement.Kem.TryDecapsulate(state.Own, fields[0].Span, out var secret))
             return HandshakeStep.Close(RejectCode.Malformed, "unusable KEM ciphertext in message 3");
 

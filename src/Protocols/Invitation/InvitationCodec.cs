@@ -86,9 +86,9 @@ namespace Hhs.Protocols.Invitation;
         invitation = null;
         why = default;
         if (bytes.Length is < BytesMin or > BytesMax || bytes.Length % 3 != 0)
-            why = new(RejectCode.Malformed, $"an invitation is not of {bytes.Length} bytes: it is incomplete, or something else");
+            why = new(RejectCode.Malformed, $"the invitation is incomplete or invalid: it cannot have {bytes.Length} bytes");
         else if (!Checksum(bytes[..^ChecksumBytes]).AsSpan().SequenceEqual(bytes[^ChecksumBytes..]))
-            why = new(RejectCode.HashMismatch, "the invitation is mistyped or incomplete: its checksum does not fit");
+            why = new(RejectCode.HashMismatch, "the invitation is mistyped or incomplete: its checksum does not match");
         else if (bytes[0] is not (Version or VersionWithLink))
             why = new(RejectCode.Unsupported,
                 $"the invitation is of version {bytes[0]}, and only versions up to {VersionWithLink} are known here: a newer release may read it");

@@ -17,7 +17,7 @@ namespace Hhs.Protocols.Invitation;
     /// <summary>Encodes the bytes of an invitation as words. The number of bytes must be a multiple of three.</summary>
     public static IReadOnlyList<string> Write(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length % 3 != 0) throw new ArgumentException("three bytes are two words", nameof(bytes));
+        if (bytes.Length % 3 != 0) throw new ArgumentException("the number of bytes must be a multiple of three", nameof(bytes));
         var words = new List<string>();
         for (int i = 0; i < bytes.Length; i += 3)
         {
@@ -49,7 +49,7 @@ namespace Hhs.Protocols.Invitation;
         {
             if (TryNumber(words[i], out numbers[i])) continue;
             string shown = words[i][..Math.Min(words[i].Length, 12)];
-            return Reject.Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{shown}' is no word of an invitation", out why);
+            return Reject.Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{shown}' is not an invitation word", out why);
         }
         if (words.Length < wordsMin)
         {

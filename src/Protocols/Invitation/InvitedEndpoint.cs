@@ -29,9 +29,9 @@ namespace Hhs.Protocols.Invitation;
         endpoint = null;
         why = "";
         if (!Uri.TryCreate(text, UriKind.Absolute, out var uri) || !Schemes.Contains(uri.Scheme)) why = "expected ws://HOST:PORT, wss:// or tcp://";
-        else if (uri.UserInfo.Length > 0 || uri.Fragment.Length > 0) why = "an address has neither a user nor a fragment";
-        else if (uri.Port is < 1 or > 65_535) why = "the port must be named, and above zero";
-        else if (HostOf(uri) is not { } host) why = "the host is no name";
+        else if (uri.UserInfo.Length > 0 || uri.Fragment.Length > 0) why = "an address must not contain a user name or a fragment";
+        else if (uri.Port is < 1 or > 65_535) why = "the address needs a port from 1 to 65535";
+        else if (HostOf(uri) is not { } host) why = "the host name is not valid";
         else
         {
             string path = uri.PathAndQuery == "/" ? "" : uri.PathAndQuery;

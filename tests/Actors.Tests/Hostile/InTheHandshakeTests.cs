@@ -98,7 +98,7 @@ public sealed class InTheHandshakeTests(HostileFixture fixture) : HostileTest(fi
         Assert.NotNull(await replay.NextFrameAsync());
         await replay.SendAsync(honest.Sent[1]);
         await replay.IsClosedAsync();
-        await Logged("BadCiphertext: identity box of message 3");
+        await Logged("BadCiphertext: the identity in message 3 cannot be decrypted");
         await Under.Metrics.Counts(Faults("BadCiphertext"), before);
     }
 

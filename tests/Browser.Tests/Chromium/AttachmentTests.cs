@@ -120,7 +120,7 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
               return trouble ?? 'the frame was taken';
             }
             """, node.Address().ToString(), log.Id.ToString());
-        Assert.EndsWith("of the channel does not open", trouble, StringComparison.Ordinal);
+        Assert.EndsWith("of the channel cannot be decrypted", trouble, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]

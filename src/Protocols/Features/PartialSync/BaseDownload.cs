@@ -84,7 +84,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         // Accept only the peer's own snapshots. A forwarded snapshot would be just as valid, but the forwarding peer could not serve its data.
         if (claim.Author.KeyId != peer.KeyId || claim.Head.Object != context.Replica.Id)
         {
-            context.Fail(peer, new(RejectCode.UnexpectedMessage, "a claim of somebody else, or about something else"), Penalties.Unexpected);
+            context.Fail(peer, new(RejectCode.UnexpectedMessage, "a snapshot signed by another key, or of another object"), Penalties.Unexpected);
             return;
         }
         peer.Claims(claim);
@@ -108,7 +108,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
             // The changes are too large, or the peer cannot compute them from the old base. Request the whole range instead.
             case PartMessage.Decline when question.Before is not null: _before.Remove(question.Range); break;
             case PartMessage.Decline: peer.States.Remove(_root); break;
-            default: context.Fail(peer, new(RejectCode.UnexpectedMessage, "an answer to another question"), Penalties.Unexpected); break;
+            default: context.Fail(peer, new(RejectCode.UnexpectedMessage, "a response that does not match its request"), Penalties.Unexpected); break;
         }
     }
 
@@ -263,7 +263,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         }
         question.Peer.Failures = 0;
         if (_downloads.Sum(each => each.Bytes) <= PartBytesMax) return;
-        var tooLarge = new Reject(RejectCode.OverLimit, $"the part has more than {PartBytesMax >> 20} MiB: choose a smaller one, or get a full copy");
+        var tooLarge = new Reject(RejectCode.OverLimit, $"the partial copy exceeds {PartBytesMax >> 20} MiB: choose a smaller one, or get a full copy");
         context.Do(new SyncEffect.Issue(tooLarge));
         _unfit.Add(_root);
         GiveUp();

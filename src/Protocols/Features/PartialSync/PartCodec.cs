@@ -203,5 +203,5 @@ internal static class PartCodec
 
     private const byte Follow = 1, Claim = 2, Ask = 3, Answer = 4, Decline = 5, Covers = 6, Covered = 7, Stands = 8, AskChanges = 9;
 
-    private static readonly Reject Broken = new(RejectCode.Malformed, "a message about a part that is not well formed");
+    private static readonly Reject Broken = new(RejectCode.Malformed, "a malformed partial sync message");
 }

@@ -31,7 +31,7 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
                 break;
             default:
                 if (peer.Questions.Count >= QuestionsMax)
-                    return (new(RejectCode.OverLimit, $"more than {QuestionsMax} questions at a time"), Penalties.OverLimit);
+                    return (new(RejectCode.OverLimit, $"more than {QuestionsMax} partial sync requests at a time"), Penalties.OverLimit);
                 peer.Questions.Waiting.Enqueue(message);
                 Pump(peer);
                 break;
@@ -99,5 +99,5 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
     }
 
     private const int QuestionsMax = 8;
-    private static readonly Reject NotAsked = new(RejectCode.UnexpectedMessage, "an answer about a state that was not asked for");
+    private static readonly Reject NotAsked = new(RejectCode.UnexpectedMessage, "a partial sync response that was not requested");
 }

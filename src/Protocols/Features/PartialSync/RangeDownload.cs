@@ -37,7 +37,7 @@ internal sealed class RangeDownload
 
     /// <summary>The downloaded range. Throws if the range is incomplete.</summary>
     public HeldRange Result => IsWhole
-        ? new(_wanted.Collection, _wanted.Range, _items, _before, _size) : throw new InvalidOperationException("a piece is missing");
+        ? new(_wanted.Collection, _wanted.Range, _items, _before, _size) : throw new InvalidOperationException("the range is not complete");
 
     /// <summary>Adds the response to a request for <see cref="Next"/>. Returns false if the response starts too late or makes no progress.</summary>
     public bool TryTake(ProvenRange shown, out Reject why)
@@ -46,7 +46,7 @@ internal sealed class RangeDownload
         if (_before < 0) _size = shown.Size;
         if (_wanted.Range is StateRange.Last(var count) && _before < 0) (_from, _end) = (Math.Max(0, shown.Size - count), shown.Size);
         bool fits = _wanted.Range is StateRange.Keys ? TryTakeKeys(shown) : TryTakePlaces(shown);
-        why = new(RejectCode.UnexpectedMessage, "shows something else than was asked for");
+        why = new(RejectCode.UnexpectedMessage, "a response does not contain the requested range");
         if (!fits || (!IsWhole && _items.Count == had))
         {
             if (had == 0) _before = -1;   // Let another peer's response determine the start position.

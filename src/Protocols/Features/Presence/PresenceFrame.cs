@@ -24,10 +24,10 @@ internal sealed record PresenceFrame(ContentHash Object, IReadOnlyList<PresenceS
         for (var rest = bytes[HeadBytes..]; !rest.IsEmpty; rest = rest[states[^1].Length..])
         {
             var head = rest.Span;
-            if (head.Length < PresenceState.HeadBytes) return Reject.Refuse(RejectCode.Malformed, "a state of presence is truncated", out why);
+            if (head.Length < PresenceState.HeadBytes) return Reject.Refuse(RejectCode.Malformed, "a presence state is truncated", out why);
             int length = BinaryPrimitives.ReadUInt16BigEndian(head[LengthAt..]);
-            if (length > PresenceLimits.ValueBytesMax) return Reject.Refuse(RejectCode.OverLimit, "a value of presence is too long", out why);
-            if (head.Length < PresenceState.HeadBytes + length) return Reject.Refuse(RejectCode.Malformed, "a value of presence is truncated", out why);
+            if (length > PresenceLimits.ValueBytesMax) return Reject.Refuse(RejectCode.OverLimit, "a presence value is too long", out why);
+            if (head.Length < PresenceState.HeadBytes + length) return Reject.Refuse(RejectCode.Malformed, "a presence value is truncated", out why);
             long when = (long)(BinaryPrimitives.ReadUInt64BigEndian(head[PresenceSession.Length..]) >> 16);
             states.Add(new(PresenceSession.Read(head), when, head[AgeAt], rest.Slice(PresenceState.HeadBytes, length)));
         }

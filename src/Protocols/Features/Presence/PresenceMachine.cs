@@ -91,7 +91,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         _now = now;
         if (_links.TryGetValue(link, out var known) && !known.TryHear(frame.States.Count, now))
         {
-            if (known.TryCharge(now)) _effects.Enqueue(new PresenceEffect.Charge(link, new(RejectCode.OverLimit, "too many states of presence")));
+            if (known.TryCharge(now)) _effects.Enqueue(new PresenceEffect.Charge(link, new(RejectCode.OverLimit, "too many presence states")));
             return;
         }
         var room = Open(frame.Object);

@@ -29,10 +29,10 @@ internal abstract record BlindRelayMessage
     public static bool TryRead(ReadOnlySpan<byte> bytes, out BlindRelayMessage? message, out Reject why)
     {
         (message, why) = (null, default);
-        if (bytes.Length is 0 or > BytesMax) return Reject.Refuse(RejectCode.Malformed, $"a message of {bytes.Length} bytes to or from a door", out why);
+        if (bytes.Length is 0 or > BytesMax) return Reject.Refuse(RejectCode.Malformed, $"a blind relay message cannot have {bytes.Length} bytes", out why);
         var rest = bytes[1..];
         if ((bytes[0] == StandKind && rest.Length != RelayedAddress.SecretBytes) || (bytes[0] == CallKind && !IsTicket(rest)))
-            return Reject.Refuse(RejectCode.Malformed, "a secret or a ticket of another length", out why);
+            return Reject.Refuse(RejectCode.Malformed, "a blind relay message has an invalid secret or ticket", out why);
         if (bytes[0] == RefusedKind && !Utf8.IsValid(rest))
             return Reject.Refuse(RejectCode.Malformed, "the relay's reason for its refusal is not UTF-8", out why);
         if (bytes[0] == StandingKind && rest.Length > 0)   // An ordinary peer's frames start with the same byte, so the sender is not a relay.

@@ -91,7 +91,7 @@ internal sealed class Acquaintance(KeyId key)
     /// <summary>Deserializes a stored member. Returns false and the reason if the data is damaged.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out Acquaintance? read, out Reject why)
     {
-        (read, why) = (null, new(RejectCode.Malformed, "a member who was met is cut short"));
+        (read, why) = (null, new(RejectCode.Malformed, "the stored data about a member is truncated or damaged"));
         if (bytes.Length < sizeof(int)) return false;
         int day = BinaryPrimitives.ReadInt32BigEndian(bytes);
         Acquaintance? member = null;

@@ -40,7 +40,7 @@ internal sealed class Introduction
     /// <summary>Parses a received introduction. Returns false and the reason if the bytes are invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out Introduction? introduction, out Reject why)
     {
-        (introduction, why) = (null, new(RejectCode.Malformed, "an introduction that is cut short"));
+        (introduction, why) = (null, new(RejectCode.Malformed, "an introduction is truncated"));
         if (bytes.Length < ContentHash.SizeBytes + 1) return false;
         var key = new KeyId(ContentHash.FromDigest(bytes[..ContentHash.SizeBytes]));
         int count = bytes[ContentHash.SizeBytes];
@@ -53,7 +53,7 @@ internal sealed class Introduction
             addresses[i] = Encoding.Latin1.GetString(bytes.Slice(1, bytes[0]));
             bytes = bytes[(1 + bytes[0])..];
             if (IsValid(addresses[i])) continue;
-            return Reject.Refuse(RejectCode.Malformed, "an introduction with an address that is none", out why);
+            return Reject.Refuse(RejectCode.Malformed, "an introduction has an invalid address", out why);
         }
         if (bytes.IsEmpty || bytes.Length <= bytes[0] * ContentHash.SizeBytes) return false;
         var objects = new ContentHash[bytes[0]];

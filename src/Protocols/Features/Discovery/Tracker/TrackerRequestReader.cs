@@ -42,7 +42,7 @@ internal ref struct TrackerRequestReader
         var entries = new AnnouncedTopic[items.Length];
         for (int i = 0; i < entries.Length; i++)
         {
-            if (items[i] is not Literal.Map entry) { Fail("an entry is no object"); return null; }
+            if (items[i] is not Literal.Map entry) { Fail("an entry is not a JSON object"); return null; }
             if (!TryTopic(entry["topic"], out string topic)) return null;
             if (!TryTtl(entry["ttl"], out double ttl)) { Fail("an entry without ttl"); return null; }
             entries[i] = new(topic, ttl);
@@ -58,7 +58,7 @@ internal ref struct TrackerRequestReader
         var addresses = new string[items.Length];
         for (int i = 0; i < addresses.Length; i++)
         {
-            if (items[i] is not Literal.String { Value: var text } || !DialAddress.IsValid(text)) return Fail("an address is none");
+            if (items[i] is not Literal.String { Value: var text } || !DialAddress.IsValid(text)) return Fail("an address is invalid");
             addresses[i] = text;
         }
         peer = new(keyId, addresses);
@@ -83,7 +83,7 @@ internal ref struct TrackerRequestReader
         var read = new string[items.Length];
         for (int i = 0; i < read.Length; i++)
         {
-            if (items[i] is not Literal.String { Value: var text } || !DialAddress.IsScheme(text)) return Fail("a scheme is none");
+            if (items[i] is not Literal.String { Value: var text } || !DialAddress.IsScheme(text)) return Fail("a scheme is invalid");
             read[i] = text;
         }
         schemes = read;
@@ -101,7 +101,7 @@ internal ref struct TrackerRequestReader
     private bool TryTopic(Literal? item, out string topic)
     {
         topic = (item as Literal.String)?.Value ?? "";
-        if (topic.Length == 0) return Fail("a topic is no text");
+        if (topic.Length == 0) return Fail("a topic is empty or not a string");
         if (Encoding.UTF8.GetByteCount(topic) <= TrackerLimits.TopicBytesMax) return true;
         return Fail($"a topic of more than {TrackerLimits.TopicBytesMax} bytes", RejectCode.OverLimit);
     }
@@ -109,7 +109,7 @@ internal ref struct TrackerRequestReader
     private bool TryList(Literal.Map map, string field, int most, out ReadOnlySpan<Literal> items)
     {
         items = map[field] is Literal.Array array ? array.Items : default;
-        if (map[field] is not Literal.Array) return Fail($"{field} is no array");
+        if (map[field] is not Literal.Array) return Fail($"{field} is not an array");
         return items.Length <= most || Fail($"{items.Length} {field}, at most {most} allowed", RejectCode.OverLimit);
     }
 
