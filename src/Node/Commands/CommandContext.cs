@@ -14,10 +14,11 @@ using Hhs.Peer.App;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Global options of a command, and the ways in which it opens the store.</summary>
+/// <summary>Holds the global options of one command, and opens the store or starts a node for that command.</summary>
 internal sealed class CommandContext
 {
-    private Config? _config;   // null if nothing is configured: reading what that comes to takes longer than most commands
+    // This is null if nothing is configured, because reading the default configuration takes longer than most commands run.
+    private Config? _config;
     private readonly bool _verbose;
     private SecretKey? _identity;
 
@@ -26,7 +27,7 @@ internal sealed class CommandContext
         Report = new(parsed.GetValue(GlobalOptions.Json));
         _verbose = parsed.GetValue(GlobalOptions.Verbose);
         Passphrase = new(parsed.GetValue(GlobalOptions.PassphraseFd));
-        // A running node has its own configuration already.
+        // A command that runs inside a running node uses that node's configuration, so the file is not read.
         _config = CommandIo.Current is null && parsed.GetValue(GlobalOptions.Config) is { } file ? new(ReadHocon(file, 0)) : null;
         Settings = CommandIo.Current?.Settings ?? (_config is null ? new() : ReadSettings(_config));
         DataDirectory = CommandIo.Current?.Settings.DataDirectory ?? DataDirectoryOf(parsed, Settings);
@@ -34,19 +35,20 @@ internal sealed class CommandContext
         if (StoreCopy.Original is { } original && Settings.IdentityPath is null) Settings = WithIdentityOf(Path.Combine(original, IdentityFile.Name));
     }
 
-    // A copy of a store has no identity. Without the store's own one, a new one is made for the copy: that reads open objects alone.
+    // Returns settings that use the identity file of the original store, because a copy of a store has no identity.
+    // If that file is missing or cannot be unlocked, the copy gets a new identity, which can only read objects that are not private.
     private HhsSettings WithIdentityOf(string file)
     {
         if (!File.Exists(file)) return Settings;
         var own = Settings with { IdentityPath = file };
         if (!IdentityFile.HasPassphrase(file)) return own;
         if (Passphrase.Given() is { } given) return own with { Identity = IdentityFile.TryLoad(file, () => given, Report.Warn) };
-        if (!Console.IsInputRedirected) return own;   // it is asked for
+        if (!Console.IsInputRedirected) return own;   // The user is prompted for the passphrase later.
         Report.Warn($"private objects are not read: {file} has a passphrase, and none was given");
         return Settings;
     }
 
-    /// <summary>The data folder that a command is meant for.</summary>
+    /// <summary>Returns the full path of the data folder that a command line refers to.</summary>
     public static string DataDirectoryOf(ParseResult parsed) =>
         parsed.GetValue(GlobalOptions.Data) is { Length: > 0 } || parsed.GetValue(GlobalOptions.Config) is null
             ? DataDirectoryOf(parsed, new())
@@ -61,7 +63,7 @@ internal sealed class CommandContext
         return settings.DataDirectory ?? InHome("~/.hhs");
     }
 
-    // Never the folder that one happens to stand in: each would get an identity of its own.
+    // Expands a leading ~ to the home folder. Never falls back to the current directory, because each directory would then get its own identity.
     private static string InHome(string folder) => HomeFolder.Resolve(folder)
         ?? throw CommandException.BadInput($"the data would be in {folder}, but this user has no home folder: give --data DIR, or set $HHS_DATA");
 
@@ -73,29 +75,33 @@ internal sealed class CommandContext
 
     public PassphraseInput Passphrase { get; }
 
-    /// <summary>The node's key, made if there is none. That of a running node is known, and needs no passphrase.</summary>
+    /// <summary>
+    /// Gets the node's secret key, and creates the key if there is none. Inside a running node the key is already loaded, so no passphrase is needed.
+    /// </summary>
     public SecretKey Identity => CommandIo.Current?.Node.Identity
         ?? (_identity ??= Settings.Identity ?? IdentityFile.LoadOrCreate(IdentityFile.PathOf(Settings)!, () => Passphrase.Read(Settings), Report.Warn));
 
-    /// <summary>A node on the store; it talks to nobody unless the settings say so. The one that is running, if another process asked it.</summary>
+    /// <summary>
+    /// Starts a node on the store, or borrows the running node if the command was forwarded to it. A new node only connects where the settings say so.
+    /// </summary>
     public Task<HhsNode> StartAsync(HhsSettings settings) => CommandIo.Current is { } io
         ? Task.FromResult(io.Node.Borrow())
         : InTurnAsync(() => HhsNode.StartAsync(Unlocked(settings), SystemConfig), isShared: settings is { IsOffline: true, Journal.IsShared: true });
 
-    /// <summary>Has a key of the configuration say something else; for what <see cref="Settings"/> does not hold.</summary>
+    /// <summary>Overrides one key of the HOCON configuration. Use it for keys that <see cref="Settings"/> does not cover.</summary>
     public void Put(string key, string value) => _config = ConfigurationFactory.ParseString($"{key} = {value}").WithFallback(_config ?? Config.Empty);
 
-    /// <summary>Whether a node that this process runs is one of a cluster.</summary>
+    /// <summary>Gets whether the configuration makes this process's node a member of a cluster.</summary>
     public bool IsInCluster => _config is not null && Membership.IsConfigured(_config);
 
-    /// <summary>A node that talks to others until it is stopped: by itself, or as one of a cluster.</summary>
+    /// <summary>Starts a node that syncs with peers until it is stopped, either standalone or as a member of a cluster.</summary>
     public Task<HhsNode> ServeAsync(HhsSettings settings)
     {
         OpenFiles.Require(OpenFiles.ForNodes);
         return IsInCluster ? InTurnAsync(() => Membership.StartAsync(Unlocked(settings), SystemConfig)) : StartAsync(settings);
     }
 
-    // Whoever starts a node waits for it no longer than a minute, and somebody may be typing.
+    // Loads a passphrase-protected identity before the node starts. The start times out after a minute, and the user may need longer to type.
     private HhsSettings Unlocked(HhsSettings settings) =>
         IdentityFile.PathOf(settings) is { } file && IdentityFile.HasPassphrase(file) ? settings with { Identity = Identity } : settings;
 
@@ -106,8 +112,9 @@ internal sealed class CommandContext
         return await start();
     }
 
-    /// <summary>What a command says that only a running node can answer. It waits for whoever has the store, which may be a node that is starting.</summary>
-    /// <exception cref="ServedException">It was, and can be asked now.</exception>
+    /// <summary>Returns the error for a command that needs a running node and has found none.</summary>
+    /// <remarks>It first waits for the process that holds the store, because that process may be a node that is still starting.</remarks>
+    /// <exception cref="ServedException">A node has started in the meantime, and the command can now be forwarded to it.</exception>
     public async Task<CommandException> NoNodeAsync()
     {
         if (!HasStore && File.Exists(Path.Combine(DataDirectory, StoreFolder.RecordsName)))
@@ -115,12 +122,14 @@ internal sealed class CommandContext
             return CommandException.NotFound(
                 $"{DataDirectory} is the folder of an app's HhsPeer, which takes no commands: in the app, HhsPeer.Connections lists its peers");
         }
-        // Taking the store would leave a lock behind in a folder that never had one.
+        // Wait only if the lock file exists, because locking would leave that file behind in a folder that never had one.
         using var turn = File.Exists(StorePath + StoreLock.Suffix) ? await StoreTurn.TakeWithoutAppAsync(DataDirectory) : null;
         return CommandException.NotFound($"no node runs on the store in {DataDirectory}: start one with 'hhs serve'");
     }
 
-    /// <summary>How an actor system of this process logs, and that the process ends when it says so: signals are ours (Interrupt).</summary>
+    /// <summary>
+    /// Gets the Akka configuration for this process: logs go to standard error, and Akka's shutdown hook is off because <c>Interrupt</c> handles signals.
+    /// </summary>
     public Config SystemConfig => ConfigurationFactory.ParseString(
         $"""
         akka.loggers = ["{typeof(StderrLogger).AssemblyQualifiedName}"]
@@ -133,9 +142,13 @@ internal sealed class CommandContext
         akka.coordinated-shutdown.run-by-clr-shutdown-hook = off
         """).WithFallback(_config ?? Config.Empty);
 
-    /// <summary>The objects of a store that is there already, for commands that talk to nobody.</summary>
-    /// <param name="isLong">Whether much may be written: then a node verifies on all cores, and folds what is stored meanwhile.</param>
-    /// <param name="isSerial">Whether one thing is written, and little said: then no thread is started, and nothing ends it when Ctrl-C is typed.</param>
+    /// <summary>Opens the objects of an existing store, for a command that needs no network.</summary>
+    /// <param name="isLong">
+    /// True if the command may write a lot. A node is then started, which verifies on all cores and compacts the store meanwhile.
+    /// </param>
+    /// <param name="isSerial">
+    /// True if the command writes one thing and prints little. No thread is then started, and Ctrl-C does not cancel the write.
+    /// </param>
     public async Task<StoredObjects> OpenStoredAsync(bool isLong = false, bool isSerial = false)
     {
         RequireStore();
@@ -144,7 +157,7 @@ internal sealed class CommandContext
         return store;
     }
 
-    /// <summary>The same where there need be no store yet.</summary>
+    /// <summary>Opens the objects of the store without a network, and creates the store if there is none.</summary>
     public async Task<StoredObjects> StartStoredAsync(bool isSerial = false)
     {
         if (CommandIo.Current is { } io) return new(io.Node.Borrow(), Identity);
@@ -163,17 +176,17 @@ internal sealed class CommandContext
         }
     }
 
-    /// <summary>A node on a store that is there already, without any network.</summary>
+    /// <summary>Starts a node without a network on an existing store.</summary>
     public Task<HhsNode> OpenOfflineAsync()
     {
         RequireStore();
         return StartOfflineAsync();
     }
 
-    /// <summary>The same where there need be no store yet.</summary>
+    /// <summary>Starts a node without a network, and creates the store if there is none.</summary>
     public Task<HhsNode> StartOfflineAsync() => StartAsync(Settings with { Listen = [], Peers = [], Trackers = [], IsOffline = true });
 
-    /// <summary>The store alone, without waking its objects.</summary>
+    /// <summary>Opens an existing store without loading its objects.</summary>
     public IJournal OpenJournal()
     {
         RequireStore();
@@ -188,7 +201,7 @@ internal sealed class CommandContext
         return journal;
     }
 
-    /// <summary>Reads the store without waking its objects.</summary>
+    /// <summary>Runs a function that reads the store without loading its objects. Inside a running node, the function gets that node's store.</summary>
     public T Read<T>(Func<IJournal, T> reading)
     {
         if (CommandIo.Current is { } io) return reading(io.Node.Journal);
@@ -196,15 +209,15 @@ internal sealed class CommandContext
         return reading(journal);
     }
 
-    /// <summary>Whether there is something to read. A database makes its tables when it is opened.</summary>
+    /// <summary>Gets whether the store exists. Always true for a database server, because its tables are created when the store is opened.</summary>
     public bool HasStore => Settings.Journal.Provider is JournalProvider.PostgreSql or JournalProvider.AkkaPersistence || File.Exists(StorePath);
 
     private string StorePath => Path.Combine(DataDirectory, NodeActor.StoreName);
 
-    /// <summary>Which process has the store open, as the end of a sentence; empty if nobody knows.</summary>
+    /// <summary>Gets a phrase that names the process holding the store, to append to a message. It is empty if that process is unknown.</summary>
     public string StoreHolder => StoreLock.HolderOf(StorePath);
 
-    // A mistyped --data would otherwise leave an empty store behind.
+    // Throws if there is no store. Without this check, a mistyped --data would leave an empty store behind.
     private void RequireStore()
     {
         if (!HasStore)
@@ -214,7 +227,7 @@ internal sealed class CommandContext
         }
     }
 
-    // What it includes is named relative to it.
+    // Parses a HOCON file. Paths of included files are relative to the file that includes them.
     private static HoconRoot ReadHocon(string file, int depth)
     {
         if (depth > IncludesMax) throw CommandException.BadInput($"{file} includes itself, or is included more than {IncludesMax} files deep");
@@ -232,7 +245,8 @@ internal sealed class CommandContext
         {
             return Parser.Parse(text, included => ReadHocon(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(file))!, included), depth + 1));
         }
-        catch (Exception failure) when (failure is not (OutOfMemoryException or CommandException))   // the parser throws whatever it comes upon
+        // The parser throws many different exception types on bad input.
+        catch (Exception failure) when (failure is not (OutOfMemoryException or CommandException))
         {
             throw CommandException.BadInput($"{file} is not HOCON: {failure.Message}");
         }

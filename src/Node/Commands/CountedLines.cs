@@ -2,13 +2,13 @@ using Hhs.Files.Reading;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Bytes of a text as they are, with the number of the line that a byte is in: whoever mends the text has to find it.</summary>
+/// <summary>A stream that counts the lines passing through it, so that an encoding error can name the line that the user has to fix.</summary>
 internal sealed class CountedLines(Stream bytes) : WatchedStream(bytes)
 {
     private byte[] _last = [];
     private int _linesBefore;
 
-    /// <summary>The line, from 1, of a byte of what has been read last.</summary>
+    /// <summary>Returns the line number, starting at 1, of the byte at an index in the most recently read buffer.</summary>
     public int LineAt(int index) => _linesBefore + 1 + _last.AsSpan(0, Math.Clamp(index, 0, _last.Length)).Count((byte)'\n');
 
     protected override void Look(ReadOnlySpan<byte> read)

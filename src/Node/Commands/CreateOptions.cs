@@ -12,7 +12,9 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Options of every <c>hhs create</c>: name, seed, and who may do what. Makes the object and names it.</summary>
+/// <summary>
+/// The options that all <c>hhs create</c> subcommands share (name, seed, permissions, encryption, copy), and the code that creates and names the object.
+/// </summary>
 internal sealed class CreateOptions
 {
     private readonly Option<string?> _seed = new("--seed")
@@ -44,9 +46,9 @@ internal sealed class CreateOptions
 
     public Argument<string> Name { get; } = new("NAME") { Description = "Name of the object on this device. Peers know it by its id" };
 
-    /// <summary>Adds name and options to a command.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="governed">Whether objects of the type can have an authority.</param>
+    /// <summary>Adds the name argument and the shared options to a command.</summary>
+    /// <param name="command">The subcommand of <c>hhs create</c>.</param>
+    /// <param name="governed">True to add the options for permissions, encryption and copying too.</param>
     public void AddTo(Command command, bool governed = true)
     {
         command.Arguments.Add(Name);
@@ -68,7 +70,7 @@ internal sealed class CreateOptions
         return parsed.GetValue(_private);
     }
 
-    /// <summary>Who may do what; null where anybody may do anything.</summary>
+    /// <summary>Returns the permission rules from <c>--caps</c>, <c>--require</c> and <c>--ref-advance</c>, or null if anybody may write.</summary>
     public AuthorityRules? Authority(ParseResult parsed, IJournal journal, ObjectNames names)
     {
         string[] require = parsed.GetValue(_require)!, advance = parsed.GetValue(_advance)!;
@@ -80,13 +82,13 @@ internal sealed class CreateOptions
         }
         if (require.Length == 0) throw CommandException.BadInput("--caps needs at least one --require, such as --require all=write");
         var id = names.Resolve(caps);
-        // No entry of the new object could ever be judged.
+        // With any other type of object, no entry of the new object could ever be validated.
         if (Kinds.Of(ObjectNames.CreatePayload(journal, id).Text("type") ?? "") != Kinds.Caps)
             throw CommandException.BadInput($"--caps '{caps}' is not a permissions object: create one with 'hhs create caps NAME --cap write'");
         return new(id.ToString(), Requirements(require, "--require", "operation"), advance, RefAdvanceCreators: true);
     }
 
-    /// <summary>Reads what takes which capability: each action has one.</summary>
+    /// <summary>Parses <c>ACTION=PERMISSION</c> pairs into a dictionary. Each action may be named only once.</summary>
     public static Dictionary<string, string> Requirements(string[] texts, string option, string action)
     {
         var all = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -98,7 +100,7 @@ internal sealed class CreateOptions
         return all;
     }
 
-    /// <summary>Reads capabilities with who manages each: the creators, if it is not said.</summary>
+    /// <summary>Parses <c>NAME[=MANAGER,...]</c> texts into permissions and their managers. By default, the creators manage a permission.</summary>
     public static Dictionary<string, string[]> Capabilities(string[] texts, string option)
     {
         var all = new Dictionary<string, string[]>(StringComparer.Ordinal);
@@ -112,7 +114,7 @@ internal sealed class CreateOptions
         return all;
     }
 
-    /// <summary>Parts a text at its first '='.</summary>
+    /// <summary>Splits a text at its first '='. Throws a usage error if there is no '=' or the left side is empty.</summary>
     public static (string Left, string Right) Pair(string text, string option, string shape)
     {
         int at = text.IndexOf('=', StringComparison.Ordinal);
@@ -120,18 +122,18 @@ internal sealed class CreateOptions
         return (text[..at], text[(at + 1)..]);
     }
 
-    /// <summary>Refuses the name that cannot be a capability's.</summary>
+    /// <summary>Throws if a permission's name is the one reserved for the creators.</summary>
     public static void RequireCapability(string name)
     {
         if (name == CapabilityType.CreatorManager)
             throw CommandException.BadInput($"'{name}' is reserved for the creators, who hold every permission: choose another name");
     }
 
-    /// <summary>A subcommand of <c>hhs create</c>.</summary>
-    /// <param name="command">The command, with its own options.</param>
-    /// <param name="read">Reads the options, before the store is opened; answers what makes the payload.</param>
-    /// <param name="governed">Whether the objects take an authority.</param>
-    /// <param name="original">Reads the version of the original that the object is shared with, where one can be chosen.</param>
+    /// <summary>Turns a command into a subcommand of <c>hhs create</c>, by adding the shared options and the action.</summary>
+    /// <param name="command">The command, with the options of its own type.</param>
+    /// <param name="read">Parses those options before the store is opened, and returns a function that builds the create payload.</param>
+    /// <param name="governed">True to add the options for permissions, encryption and copying too.</param>
+    /// <param name="original">Returns the release of the TypeScript version that the object is shared with. Null if the type offers no such choice.</param>
     public static Command Of(
         Command command, Func<ParseResult, Func<NewObject, Literal.Map>> read, bool governed = true, Func<ParseResult, RuleSet?>? original = null)
     {
@@ -152,7 +154,7 @@ internal sealed class CreateOptions
         return command;
     }
 
-    // Creates an object and names it.
+    // Creates the object, copies the contents of the --from object into it if there is one, and stores its name.
     private static async Task<int> RunAsync(
         ParseResult parsed, string name, Func<NewObject, Literal.Map> payload, RuleSet? original, bool isPrivate, string? from, bool acceptsLoss,
         Func<StoredObjects, ObjectNames, NewObject> ask)
@@ -186,7 +188,7 @@ internal sealed class CreateOptions
         return ExitCode.Ok;
     }
 
-    // A page or a dictionary may have meant the two spellings as two properties.
+    // Warns about properties that the copy drops because their names differ only in case. A web page or a dictionary may have meant them as two properties.
     private static async Task WarnOfOldSpellingsAsync(Report report, ObjectHandle source)
     {
         if ((await source.AskAsync<PlainValue>(new ObjectCopy.GetOldSpellings())).Value is not Literal.Map { Count: > 0 } fields) return;
@@ -198,11 +200,12 @@ internal sealed class CreateOptions
     private static string? RecoveryWarning(OwnPerson own)
     {
         if (own.Secret is not null) return "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'";
-        // The phrase was written down by a release without homes.
+        // The list of the user's private objects (home) is missing if the phrase was written down with an older release that had no such list.
         return own.Home is null ? "your recovery phrase cannot restore it yet: type the phrase once into 'hhs device add'" : null;
     }
 
-    // A seed can lead to an object that is here. The contents once more would double a counter, a list or a log.
+    // Returns true if the seed leads to an existing object that already has the source's contents, and throws if it has other contents.
+    // Writing the contents again would double a counter, a list or a log.
     private static async Task<bool> IsCopiedAsync(StoredObjects store, ObjectHandle source, ContentHash id)
     {
         if (id == source.Id) throw CommandException.BadInput("this seed gives the id of the source, so it makes no copy: give another --seed, or none");

@@ -4,7 +4,9 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Reports quarantined entries: a read warns, and a command that makes a copy fails, because a copy may replace a complete one.</summary>
+/// <summary>
+/// Reports damaged (quarantined) entries. A read only warns, but a command that makes a copy fails, because the copy may replace a complete one.
+/// </summary>
 internal static class Damage
 {
     public static Option<bool> AcceptOption() => new("--accept-loss") { Description = "Make the copy even if damaged entries are missing from it" };
@@ -18,11 +20,11 @@ internal static class Damage
     /// <summary>Fails with exit code 6 if entries of these objects are in quarantine, or only warns if the user accepts the loss.</summary>
     public static void Check(Report report, IJournal journal, IEnumerable<ContentHash> ids, bool isAccepted) => Check(report, Of(journal, ids), isAccepted);
 
-    /// <summary>Checks the draft of a backup or of a restored store, also for damage that no read has found yet.</summary>
+    /// <summary>Checks the temporary file of a backup or of a restored store, including damage that no read has found yet.</summary>
     public static void CheckStoreCopy(Report report, string draft, bool isAccepted, CancellationToken cancel) =>
         Check(report, OfStoreCopy(draft, cancel), isAccepted);
 
-    /// <summary>Repeats a copy that fails because it is the first read of a damaged entry. The copy's own check then reports the loss.</summary>
+    /// <summary>Retries a copy that failed because it was the first read of a damaged entry. The caller's damage check then reports the loss.</summary>
     public static async Task<T> RepeatOnNewDamageAsync<T>(IJournal journal, Func<Task<T>> copy)
     {
         while (true)
@@ -41,7 +43,7 @@ internal static class Damage
 
     private static string? OfAll(IJournal journal) => Of(journal, journal.Quarantine.Select(record => record.ObjectId));
 
-    // How much is missing of each of the objects; null if nothing is.
+    // Returns a text that says how many entries each object is missing, or null if none are missing.
     private static string? Of(IJournal journal, IEnumerable<ContentHash> ids)
     {
         var records = journal.Quarantine.ToLookup(record => record.ObjectId);
@@ -74,7 +76,7 @@ internal static class Damage
         }
     }
 
-    // A store of an old release can only be read after a migration, and its backup must stay readable for that release.
+    // Returns null for a store of an old release. Reading it would need a migration, and its backup must stay readable for that release.
     private static SqliteJournal? TryOpen(string draft)
     {
         try

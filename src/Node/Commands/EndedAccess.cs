@@ -10,19 +10,21 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>News that this device was removed from a private object, as commands tell it.</summary>
-/// <param name="End">How its access ended.</param>
-/// <param name="By">Your name for the person who ended it; null where names were not read.</param>
+/// <summary>Describes, for the output of commands, that this device has lost its access to a private object.</summary>
+/// <param name="End">How the access ended.</param>
+/// <param name="By">The user's name for the person who ended the access, or null if names were not loaded.</param>
 internal sealed record EndedAccess(AccessEnd End, string? By = null)
 {
-    /// <summary>The news in one sentence.</summary>
+    /// <summary>Gets one sentence that says how the access ended, and who ended it.</summary>
     public string Sentence => End.Text(By);
 
-    /// <summary>That of an object; null where access has not ended.</summary>
+    /// <summary>Returns how this device's access to an object ended, or null if it has not ended.</summary>
     public static async Task<EndedAccess?> OfAsync(PersonHome home, ObjectProtocol.Status status) =>
         status.End is { } end ? new EndedAccess(end).Named((await home.ReadAsync()).Names) : null;
 
-    /// <summary>That of all objects of a store, without names. Everybody sees who may do what, so it takes no secret key.</summary>
+    /// <summary>
+    /// Returns all objects of a store to which this device has lost access, without people's names. Roles are not encrypted, so this needs no secret key.
+    /// </summary>
     public static Dictionary<ContentHash, EndedAccess> AllIn(CommandContext context, IJournal journal)
     {
         var ended = new Dictionary<ContentHash, EndedAccess>();
@@ -38,35 +40,38 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         return ended;
     }
 
-    /// <summary>Whether reading names would ask for the passphrase of the identity.</summary>
+    /// <summary>Returns true if loading people's names would need the passphrase of the identity.</summary>
     public static bool NeedsPassphrase(CommandContext context) =>
         CommandIo.Current is null && IdentityFile.PathOf(context.Settings) is { } file && IdentityFile.HasPassphrase(file);
 
-    /// <summary>Warns that what a command puts out is the last version in which this device was a member, if it is.</summary>
+    /// <summary>If this device has lost access, warns that the command's output is the last version that the device could read.</summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status, string name)
     {
         if (await OfAsync(home, status) is { } ended) report.Warn($"{name}: {ended.Sentence}. {LastVersion}{ended.Late}");
     }
 
-    /// <summary>Warns that this device was removed, if it was.</summary>
+    /// <summary>Warns if this device has lost access to the object.</summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status)
     {
         if (await OfAsync(home, status) is { } ended) report.Warn($"{ended.Sentence}{ended.Late}");
     }
 
-    /// <summary>Tells of the removal of this device when it is heard of, until cancelled.</summary>
+    /// <summary>Watches an object until cancelled, and warns as soon as this device loses access to it.</summary>
     public static async Task WatchAsync(Report report, PersonHome home, ObjectHandle handle, CancellationToken cancel)
     {
         try
         {
             await foreach (var status in handle.AccessChangesAsync(cancel)) await WarnAsync(report, home, status);
         }
-        catch (Exception over) when (over is OperationCanceledException or HhsException or ObjectDisposedException)   // the command says why it ends
+        // The command itself reports why it ends.
+        catch (Exception over) when (over is OperationCanceledException or HhsException or ObjectDisposedException)
         {
         }
     }
 
-    /// <summary>Writes. An object does not know your names for people, so its refusal of a removed device gets them here.</summary>
+    /// <summary>
+    /// Runs a write. If it is refused because this device was removed, adds the user's name for the remover to the error, since the object knows only keys.
+    /// </summary>
     public static async Task<T> WriteAsync<T>(StoredObjects store, ObjectHandle handle, Func<Task<T>> write)
     {
         try
@@ -80,14 +85,14 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         }
     }
 
-    /// <summary>The same with your name for the person.</summary>
+    /// <summary>Returns a copy that includes the user's name for the person who ended the access.</summary>
     public EndedAccess Named(HomeNames names) => this with { By = names.Shown(End.By) };
 
-    /// <summary>The news with what follows from it.</summary>
-    /// <param name="name">The object, as it was named.</param>
+    /// <summary>Returns the full message: how the access ended, what that means, and what the user can do next.</summary>
+    /// <param name="name">The object's name or id, as the user typed it.</param>
     public string Text(string name) => $"{Sentence}. {LastVersion}{Late}{WayBack(name)}";
 
-    /// <summary>The news for scripts.</summary>
+    /// <summary>Returns the JSON that <c>--json</c> prints for the ended access.</summary>
     public JsonObject Json() => new() { ["by"] = End.By.ToString(), ["why"] = Sentence, ["onlyHere"] = End.OnlyHere };
 
     private string Late => End.OnlyHere switch

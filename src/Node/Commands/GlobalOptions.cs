@@ -22,11 +22,12 @@ internal static class GlobalOptions
     {
         Description = "File descriptor with the identity's passphrase, such as 3 with 3<FILE. Default: $HHS_PASSPHRASE, or a prompt",
         HelpName = "N", Recursive = true,
-        CustomParser = Numbers.Optional("--passphrase-fd", "3", 3, int.MaxValue),   // commands read other things from standard input
+        // The minimum is 3, because commands read other input from standard input.
+        CustomParser = Numbers.Optional("--passphrase-fd", "3", 3, int.MaxValue),
     };
 
     public static readonly Option<bool> Verbose = new("--verbose") { Description = "Log what the node does, to standard error", Recursive = true };
 
-    /// <summary>All of them, in the order of the help.</summary>
+    /// <summary>All global options, in the order in which the help lists them.</summary>
     public static readonly IReadOnlyList<Option> All = [Data, Json, Config, PassphraseFd, Verbose];
 }

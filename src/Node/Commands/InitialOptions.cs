@@ -4,7 +4,7 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Options for what a new object begins with: <c>--initial</c>, <c>--element</c>, <c>--value</c>.</summary>
+/// <summary>The options for the initial contents of a new object: <c>--initial</c>, <c>--element</c> and <c>--value</c>.</summary>
 internal sealed class InitialOptions
 {
     private readonly Option<string?> _initial = new("--initial") { Description = "Initial value of a counter or register", HelpName = "VALUE" };
@@ -12,7 +12,7 @@ internal sealed class InitialOptions
     private readonly Option<string[]> _fields = Options.Repeated("--value", "FIELD=VALUE", "An initial field of a record; repeat for more");
     private readonly Option<bool> _json = Values.JsonOption();
 
-    /// <summary>Adds those that fit a type, or all.</summary>
+    /// <summary>Adds the options that apply to a type, or all options if no type is given.</summary>
     public void AddTo(Command command, TypeDescription? only = null)
     {
         Add(_initial, "N", "VALUE");
@@ -26,7 +26,7 @@ internal sealed class InitialOptions
         }
     }
 
-    /// <summary>What was given for an object of a type; null for nothing.</summary>
+    /// <summary>Returns the initial contents that the options give for an object of a type, or null if none were given.</summary>
     public Literal? Read(ParseResult parsed, TypeDescription type)
     {
         string? initial = parsed.GetValue(_initial);

@@ -4,10 +4,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Text that people supply in files, pipes and arguments, as Windows, Macs and spreadsheets write it.</summary>
+/// <summary>A strict reader for text from files, pipes and arguments, which accepts the encodings that Windows, macOS and spreadsheets write.</summary>
 /// <remarks>
-/// UTF-8 with or without a byte order mark, and UTF-16 with one; lines end by LF, CR LF or CR. Anything else is refused by name: what has been written
-/// never comes out of a log again.
+/// It accepts UTF-8 with or without a byte order mark, and UTF-16 with one. Lines may end with LF, CR LF or CR.
+/// Any other input is refused with a specific error, because garbled text can never be removed from an object's log.
 /// </remarks>
 internal sealed class InputText : TextReader
 {
@@ -15,20 +15,20 @@ internal sealed class InputText : TextReader
     private readonly string _what;
     private CountedLines? _bytes;
 
-    /// <summary>Reads bytes as text.</summary>
-    /// <param name="open">Opens them, once somebody reads.</param>
-    /// <param name="what">What they are called in a message.</param>
+    /// <summary>Creates a reader that decodes a stream as text.</summary>
+    /// <param name="open">Opens the stream. It is called on the first read.</param>
+    /// <param name="what">The name of the input in error messages.</param>
     public InputText(Func<Stream> open, string what) =>
         (_text, _what) = (new(() => new(_bytes = new(open()), Strict, detectEncodingFromByteOrderMarks: true, BufferBytes)), what);
 
-    /// <summary>From now on the console's input is read so; a terminal's is text already.</summary>
+    /// <summary>Makes <c>Console.In</c> use this reader if standard input is redirected. Input from a terminal is already decoded.</summary>
     public static void ReadConsole()
     {
         if (Console.IsInputRedirected) Console.SetIn(new InputText(OpenStandardInput, StandardInput));
     }
 
-    // Elements are written while the rest is read, so a pipe is taken as it comes.
-    // A file is checked to its end first: nothing of a bad one is written.
+    // A pipe is streamed, because elements are written while the rest is still being read.
+    // A redirected file is validated to its end first, so that no part of a badly encoded file is written.
     private static Stream OpenStandardInput()
     {
         var opened = HandedFiles.OpenInput();
@@ -44,9 +44,9 @@ internal sealed class InputText : TextReader
         return opened;
     }
 
-    /// <summary>The text of a file, its lines ended by LF.</summary>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
+    /// <summary>Returns the text of a file, with all line endings converted to LF.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access to the file is denied.</exception>
     public static string ReadFile(string path)
     {
         if (Directory.Exists(path)) throw new IOException($"{path} is a folder");
@@ -54,13 +54,15 @@ internal sealed class InputText : TextReader
         return file.ReadToEnd();
     }
 
-    /// <summary>Arguments without what <c>$(cat FILE)</c> leaves of a file from elsewhere.</summary>
+    /// <summary>
+    /// Removes byte order marks and carriage returns from arguments. <c>$(cat FILE)</c> leaves them in if the file was written on another system.
+    /// </summary>
     public static string[] Plain(string[] arguments) => [.. arguments.Select(argument => Lines(argument.TrimStart(Mark).TrimEnd('\r')))];
 
-    /// <summary>Refuses arguments of this process that are not UTF-8: two names would become one.</summary>
+    /// <summary>Throws if an argument of this process is not valid UTF-8, because two different names could then decode to the same text.</summary>
     public static void RequireReadable(string[] arguments)
     {
-        // The runtime has put U+FFFD for what it could not read; but that can also be what was typed.
+        // The runtime replaces invalid bytes with U+FFFD. The user may also have typed that character, so check the raw command line.
         if (arguments.Any(argument => argument.Contains('\ufffd')) && File.Exists(CommandLineFile) && !Utf8.IsValid(File.ReadAllBytes(CommandLineFile)))
             throw CommandException.BadInput("an argument is not UTF-8: set the terminal, or the script's file, to UTF-8");
     }
@@ -69,7 +71,7 @@ internal sealed class InputText : TextReader
 
     public override int Read() => Read(_text.Value.Read);
 
-    // Files that were joined have a mark each.
+    // Trim a byte order mark from every line, because each of several concatenated files can begin with one.
     public override string? ReadLine() => Text(_text.Value.ReadLine)?.TrimStart(Mark);
 
     public override string ReadToEnd() => Lines(Text(_text.Value.ReadToEnd)!);
@@ -111,11 +113,12 @@ internal sealed class InputText : TextReader
 
     private static string Lines(string text) => text.Contains('\r') ? text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') : text;
 
-    // With its mark: the reader would go on with a lenient encoding where it finds one that was not announced.
+    // The encoding must declare a byte order mark. Otherwise StreamReader switches to a lenient encoding when it finds that mark in the input.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     private const string StandardInput = "standard input";
     private const char Mark = '\ufeff';
     private const string CommandLineFile = "/proc/self/cmdline";
-    private const int BufferBytes = 64 * 1024;   // a list of some pages is looked at as a whole before anything of it is written
+    // The buffer is large so that an input of a few pages is decoded completely before any of it is written.
+    private const int BufferBytes = 64 * 1024;
 }

@@ -7,23 +7,23 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Invitations as people give them.</summary>
+/// <summary>Parses and builds invitations for the command line, and turns errors into messages for the user.</summary>
 internal static class Invitations
 {
-    /// <summary>Reads a link or words; what a person should know of a mistake is in the message.</summary>
+    /// <summary>Parses an invitation given as a link or as words. Throws a usage error that explains the mistake.</summary>
     public static ObjectInvitation Parse(string text)
     {
         if (ObjectInvitations.TryRead(text, out var invitation, out string why)) return invitation;
-        // 'hhs share' prints the link in a line of its own, and more below it.
+        // Try the first line alone, because 'hhs share' prints the link on its own line, with more text below it.
         return ObjectInvitations.TryRead(text.Split('\n')[0], out invitation, out _) ? invitation : throw CommandException.BadInput(why);
     }
 
-    /// <summary>Whether what was typed is meant as an invitation, and not as an object's id.</summary>
+    /// <summary>Returns true if a text looks like an invitation rather than an object's id.</summary>
     public static bool IsMeant(string text) =>
         InvitationUri.LooksLike(text) || InvitationWords.LooksLike(text) || text.Contains($"#{InvitationUri.Prefix}", StringComparison.OrdinalIgnoreCase)
         || text.Split(' ') is [{ Length: < ContentHash.TextLength }, _, ..];
 
-    /// <summary>The first words of an invitation, for comparing.</summary>
+    /// <summary>Returns the first words of an invitation, which sender and receiver can compare.</summary>
     public static string HintOf(ObjectInvitation invitation)
     {
         if (!InvitationCodec.TryWrite(invitation, out byte[] bytes, out var why))
@@ -31,22 +31,22 @@ internal static class Invitations
         return string.Join(' ', InvitationWords.Write(bytes).Take(InvitationWords.HintWords));
     }
 
-    /// <summary>The invitation to an object, as bytes.</summary>
-    /// <param name="id">The object.</param>
-    /// <param name="typeId">Its type.</param>
-    /// <param name="owner">Who has it, for where only trackers lead to them.</param>
-    /// <param name="addresses">Of those who have it; the same key may come more than once.</param>
-    /// <param name="trackers">Who knows others.</param>
-    /// <param name="link">What lets its holder into a private object; null where it does not.</param>
+    /// <summary>Encodes an invitation to an object.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="typeId">The object's type.</param>
+    /// <param name="owner">The key of a node that has the object. It is named if the invitation has no address.</param>
+    /// <param name="addresses">The addresses of peers that have the object. The same key may appear more than once.</param>
+    /// <param name="trackers">The trackers that know more peers.</param>
+    /// <param name="link">The secret key that gives access to a private object, or null if the invitation gives no access.</param>
     public static byte[] Write(
         ContentHash id, string typeId, KeyId owner, IReadOnlyList<PeerAddress> addresses, IReadOnlyList<InvitedTracker> trackers, SecretKey? link = null) =>
         ObjectInvitations.TryWrite(id, typeId, owner.Hash, addresses, trackers, out byte[] bytes, out string why, link) ? bytes
             : throw CommandException.BadInput(why);
 
-    /// <summary>The trackers that an invitation names.</summary>
+    /// <summary>Returns the trackers that an invitation names.</summary>
     public static IEnumerable<TrackerAddress> TrackersOf(ObjectInvitation invitation) => Trackers.Parse(invitation.Trackers.Select(t => t.ToString()));
 
-    /// <summary>Reads <c>KEYID@ws://HOST:PORT</c>, or the address alone.</summary>
+    /// <summary>Parses a tracker given as <c>KEYID@ws://HOST:PORT</c>, or as an address without a key.</summary>
     public static InvitedTracker Tracker(string text)
     {
         int at = text.IndexOf('@', StringComparison.Ordinal);

@@ -7,10 +7,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Keys and key ids that people type.</summary>
+/// <summary>Parses public keys and key ids from the command line.</summary>
 internal static class Keys
 {
-    /// <summary>Reads a key id, or takes it of a public key.</summary>
+    /// <summary>Parses a key id. A public key is accepted too, and its id is returned.</summary>
     public static KeyId ParseId(string text)
     {
         if (KeyId.TryParse(Accents.Seen(text), out var id)) return id;
@@ -18,7 +18,9 @@ internal static class Keys
         throw Wrong(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them there");
     }
 
-    /// <summary>Reads a public key. A key id is Base64 too, and could be taken for a key of some odd suite.</summary>
+    /// <summary>
+    /// Parses a public key. A key id is refused explicitly, because it is Base64 too and could be mistaken for a key of an unknown signature suite.
+    /// </summary>
     public static PublicKey ParseKey(string text)
     {
         if (KeyId.TryParse(Accents.Seen(text), out _))
@@ -29,7 +31,7 @@ internal static class Keys
     private static CommandException Wrong(string text, string expected) =>
         CommandException.BadInput(CardText.TryRead(text, out _, out _) ? $"that is a card, not {expected}" : $"'{Reject.Excerpt(text)}' is not {expected}");
 
-    // Many a word is Base64 of a key of some suite that nobody has.
+    // Require a known signature suite, because many ordinary words are valid Base64 for a key of a suite that does not exist.
     private static bool TryReadKey(string text, [NotNullWhen(true)] out PublicKey? key) =>
         PublicKey.TryDecodeBase64(Accents.Seen(text), out key, out _) && SignatureSuites.Find(key.Suite) is not null;
 }

@@ -4,14 +4,14 @@ using Hhs.Actors.Parts;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Warnings that a command has read less than the whole object: a sum, a file or a copy does not show that by itself.</summary>
+/// <summary>Warns when a command has read less than the whole object, because a sum, a file or a copy does not reveal that data is missing.</summary>
 internal static class MissingData
 {
-    /// <summary>Warns of all that is missing in what was read of an object.</summary>
+    /// <summary>Warns if this device has lost access to the object, has only a partial copy, or lacks the keys of some changes.</summary>
     /// <param name="report">The command's output.</param>
-    /// <param name="home">Has your names for people.</param>
+    /// <param name="home">The source of the user's names for people.</param>
     /// <param name="status">The object's status.</param>
-    /// <param name="name">The object, as it was named.</param>
+    /// <param name="name">The object's name or id, as the user typed it.</param>
     /// <param name="done">What the command does with the object, such as "exported".</param>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status, string name, string done)
     {
@@ -21,10 +21,10 @@ internal static class MissingData
         if (KeysOf(status) is { } keys) report.Warn($"{name}: {keys}");
     }
 
-    /// <summary>The part that is here, as it was asked for; null where the object's whole state is.</summary>
+    /// <summary>Returns the selection that a partial copy holds, or null if this device has the object's whole state.</summary>
     public static string? PartOf(ObjectProtocol.Status status) => status.Part is { Holds: var holds } && holds != PartSelection.All.Text ? holds : null;
 
-    /// <summary>Sentences about changes that wait for a key; null where none does.</summary>
+    /// <summary>Returns a message about changes that cannot be decrypted until their key arrives, or null if there are none.</summary>
     public static string? KeysOf(ObjectProtocol.Status status) => status.WaitingForKey switch
     {
         0 => null,

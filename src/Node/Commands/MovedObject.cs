@@ -5,11 +5,11 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>A private object that goes on as a copy, since its owner has a new recovery phrase: what members are told, and how they follow.</summary>
-/// <remarks>Nothing follows the note by itself: somebody with the old phrase could have written it.</remarks>
+/// <summary>Reports and follows the move of a private object to a copy, which its owner makes after changing the recovery phrase.</summary>
+/// <remarks>A move is never followed automatically, because somebody with the old phrase could have announced it.</remarks>
 internal static class MovedObject
 {
-    /// <summary>Tells of the notes in an object; mostly there is none.</summary>
+    /// <summary>Prints a warning for each move that an object announces. Most objects announce none.</summary>
     public static async Task TellAsync(Report report, PersonHome home, ObjectProtocol.Status status)
     {
         if (status.Moves.Count == 0) return;
@@ -26,10 +26,10 @@ internal static class MovedObject
         }
     }
 
-    /// <summary>Fetches the copy of an object, and gives it the object's names if this device is a member there.</summary>
-    /// <param name="context">The command's.</param>
-    /// <param name="old">The object.</param>
-    /// <param name="join">Fetches an object, and answers the exit code.</param>
+    /// <summary>Downloads the copy to which an object has moved. If this device has access to the copy, the copy takes over the object's names.</summary>
+    /// <param name="context">The command's context.</param>
+    /// <param name="old">The id of the object that has moved.</param>
+    /// <param name="join">Downloads an object, and returns the exit code.</param>
     public static async Task<int> FollowAsync(CommandContext context, ContentHash old, Func<ContentHash, Task<int>> join)
     {
         var copy = await CopyOfAsync(context, old);

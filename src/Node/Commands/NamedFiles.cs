@@ -4,11 +4,11 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Attachments as people name and read them.</summary>
+/// <summary>Finds attachments by the names that users type, and formats attachments for display.</summary>
 internal static class NamedFiles
 {
-    /// <summary>The attachment that is meant by a name, an id, or the beginning of one.</summary>
-    /// <exception cref="CommandException">There is none, or there are several.</exception>
+    /// <summary>Returns the attachment that matches a name, an id, or the prefix of an id.</summary>
+    /// <exception cref="CommandException">No attachment matches, or several do.</exception>
     public static Attachment Find(IReadOnlyList<Attachment> among, string text)
     {
         var found = among.Where(file => Accents.AreSame(file.Name, text) || Accents.AreSame(file.SafeName, text)).ToList();
@@ -23,7 +23,9 @@ internal static class NamedFiles
         };
     }
 
-    /// <summary>A value with a short text in the place of each reference. Screens and logs are shown to others, and a reference has the file's key.</summary>
+    /// <summary>
+    /// Replaces each attachment reference in a value with the file's name and size. A reference contains the file's key, and others may see screens and logs.
+    /// </summary>
     public static Literal Readable(Literal value) => value switch
     {
         _ when Attachment.FindIn(value).Count == 0 => value,

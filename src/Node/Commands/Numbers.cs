@@ -4,14 +4,14 @@ using System.Numerics;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Whole numbers on the command line. The parser's own message for a bad one names a type of .NET.</summary>
+/// <summary>Parsers for whole numbers on the command line. They replace the built-in parser, whose error message names a .NET type.</summary>
 internal static class Numbers
 {
-    /// <summary>Reads a number; says what it has to be where it is none, or out of range.</summary>
+    /// <summary>Returns a parser for a whole number. Its error message gives examples and the allowed range.</summary>
     /// <param name="name">The argument or option, as the help shows it.</param>
-    /// <param name="examples">Numbers that fit, in words: <c>5 or -3</c>.</param>
-    /// <param name="least">The lowest that is allowed.</param>
-    /// <param name="most">The highest.</param>
+    /// <param name="examples">Valid numbers for the error message, such as <c>5 or -3</c>.</param>
+    /// <param name="least">The lowest allowed value.</param>
+    /// <param name="most">The highest allowed value.</param>
     public static Func<ArgumentResult, T> Parser<T>(string name, string examples, T least, T most) where T : struct, IBinaryInteger<T> => result =>
     {
         string text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";
@@ -21,7 +21,7 @@ internal static class Numbers
         return default;
     };
 
-    /// <summary>The same for an option that may be left out.</summary>
+    /// <summary>Returns a parser for a whole number in an option that may be left out.</summary>
     public static Func<ArgumentResult, T?> Optional<T>(string name, string examples, T least, T most) where T : struct, IBinaryInteger<T>
     {
         var parse = Parser(name, examples, least, most);

@@ -8,25 +8,27 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Parts that commands on one object share: its argument, <c>--child</c>, opening it, telling the entry written.</summary>
+/// <summary>
+/// Shared parts of the commands that work on one object: the OBJECT argument, <c>--child</c>, opening the object, and printing the written entry.
+/// </summary>
 internal static class ObjectCommand
 {
     public static Argument<string> Target() => new("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
 
     public static Option<string?> Child() => new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
 
-    /// <summary>The option that says in which version the indices of a command were counted.</summary>
+    /// <summary>Returns the <c>--at</c> option, which names the version that a command's indices refer to.</summary>
     public static Option<string[]> CountedAt() => Options.Repeated("--at", "ENTRY",
         "Count indices in the version that you saw: repeat it for each entry of 'frontier' in 'hhs show --json'");
 
-    /// <summary>The version that <c>--at</c> names; null without it.</summary>
+    /// <summary>Returns the version that the entries of <c>--at</c> name, or null if there are no entries.</summary>
     public static Position? Version(string[] entries) => entries.Length == 0 ? null : Position.Of([.. entries.Select(EntryAt)]);
 
     private static ContentHash EntryAt(string text) => ContentHash.TryParse(text, out var hash)
         ? hash
         : throw CommandException.BadInput($"--at '{text}': expected the {ContentHash.TextLength} characters of an entry, as 'hhs log' shows them");
 
-    /// <summary>Opens the object, or what is nested in it.</summary>
+    /// <summary>Opens the object that the user named, or its nested object if a child id is given.</summary>
     public static async Task<ObjectHandle> OpenAsync(StoredObjects store, string target, string? child)
     {
         ContentHash? childId = null;
@@ -35,13 +37,13 @@ internal static class ObjectCommand
         return childId is { } id ? await handle.NestedAsync(id) : handle;
     }
 
-    /// <summary>Lets a command write one entry, and tells which.</summary>
-    /// <param name="command">The command, with what else it takes.</param>
-    /// <param name="write">Writes; answers the entry and what was done, for a person.</param>
+    /// <summary>Sets up a command that opens an object, writes to it, and prints the result with the entry's hash.</summary>
+    /// <param name="command">The command, with its own arguments and options.</param>
+    /// <param name="write">Performs the write. Returns the entry's hash, or null to print none, and a description for the user.</param>
     public static Command Writing(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write) =>
         Writing(command, isLong: _ => false, (parsed, store, handle, _) => write(parsed, store, handle));
 
-    /// <summary>The same for a command that can take long with some options, and then ends on Ctrl-C.</summary>
+    /// <summary>Sets up a writing command that can take long with some options, and can then be cancelled with Ctrl-C.</summary>
     public static Command Writing(
         Command command,
         Func<ParseResult, bool> isLong,
@@ -64,18 +66,18 @@ internal static class ObjectCommand
     }
 }
 
-/// <summary>Names of objects as people type them: local names, and prefixes of ids.</summary>
+/// <summary>Resolves local names and id prefixes to objects, and assigns local names.</summary>
 internal sealed class ObjectNames(IJournal journal)
 {
     private readonly LocalNames _names = new(journal);
 
-    /// <summary>The names that objects have here, in ordinal order.</summary>
+    /// <summary>Gets all local names with their objects, in ordinal order.</summary>
     public IReadOnlyList<(string Name, ContentHash Id)> All => _names.All;
 
-    /// <summary>The names of one object, for a table; empty if it has none.</summary>
+    /// <summary>Returns the names of an object, separated by commas, or an empty text if it has none.</summary>
     public string Of(ContentHash id) => string.Join(", ", All.Where(n => n.Id == id).Select(n => n.Name));
 
-    /// <summary>Refuses a name that cannot be given, or that another object has.</summary>
+    /// <summary>Throws if a name is invalid, or belongs to an object other than <paramref name="id"/>.</summary>
     public void RequireFree(string name, ContentHash? id = null)
     {
         if (LocalNames.WhyNot(name) is { } why) throw CommandException.BadInput(why);
@@ -83,7 +85,7 @@ internal sealed class ObjectNames(IJournal journal)
             throw new CommandException(ExitCode.Refused, $"the name '{name}' belongs to object {taken} already: choose another one");
     }
 
-    /// <summary>Gives an object a name, durably.</summary>
+    /// <summary>Gives an object a name, and stores that name durably.</summary>
     public void Give(string name, ContentHash id)
     {
         lock (Naming)
@@ -93,7 +95,7 @@ internal sealed class ObjectNames(IJournal journal)
         }
     }
 
-    /// <summary>Gives an object another name, in the place of the one that it was found by; of one that was found by its id, in the place of all.</summary>
+    /// <summary>Renames an object. The new name replaces the name in <paramref name="found"/>, or all names if the object was found by its id.</summary>
     public void Change(string found, ContentHash id, string name)
     {
         Give(name, id);
@@ -102,10 +104,10 @@ internal sealed class ObjectNames(IJournal journal)
         foreach (string other in (same.Length > 0 ? same : old).Where(each => !Accents.AreSame(each, name))) _names.Take(other);
     }
 
-    /// <summary>The object that is meant by a name, an id, or the beginning of one.</summary>
+    /// <summary>Returns the object that matches a name, an id, or the prefix of an id. Throws if the store has no such object.</summary>
     public ContentHash Resolve(string text)
     {
-        // No name is an id. An id is looked up by itself: listing a database with thousands of objects would slow each command.
+        // A name is never a valid id. Look up an id directly, because listing a database with thousands of objects would slow down every command.
         if (TryParse(text, out var id))
         {
             bool isHere = journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null;
@@ -118,7 +120,7 @@ internal sealed class ObjectNames(IJournal journal)
             $"no object here has the name '{text}', or an id that begins with it (give at least {PrefixLengthMin} characters). 'hhs list' shows your objects");
     }
 
-    /// <summary>The object here with a name, or with an id that begins so; null if there is none.</summary>
+    /// <summary>Returns the stored object that has this name or id prefix, or null if there is none. Throws if the prefix is ambiguous.</summary>
     public ContentHash? Find(string text)
     {
         if (_names.TryFind(text, out var named)) return named;
@@ -133,20 +135,20 @@ internal sealed class ObjectNames(IJournal journal)
         };
     }
 
-    /// <summary>Reads an id, with what comes along when it is copied from a page or a chat.</summary>
-    /// <remarks>The line that <c>hhs create</c> prints will do: two spaces and a name follow the id there.</remarks>
+    /// <summary>Parses an object id, ignoring invisible characters that come with text copied from a web page or a chat.</summary>
+    /// <remarks>The whole line that <c>hhs create</c> prints is accepted too: the id, two spaces and a name.</remarks>
     public static bool TryParse(string text, out ContentHash id)
     {
         bool hasName = text.IndexOf("  ", StringComparison.Ordinal) == ContentHash.TextLength;
         return ContentHash.TryParse(Accents.Seen(hasName ? text[..ContentHash.TextLength] : text), out id);
     }
 
-    /// <summary>Why a text that should be an id is none.</summary>
+    /// <summary>Returns the error for a text that is not a valid object id.</summary>
     public static CommandException BadId(string text) =>
         CommandException.BadInput($"'{Values.Excerpt(text)}' is not an object id: "
             + $"expected {ContentHash.TextLength} characters of Base64, as 'hhs list' shows them");
 
-    /// <summary>The create payload of an object in the store.</summary>
+    /// <summary>Returns the create payload of a stored object. Throws if the object's first entry cannot be read.</summary>
     public static Literal.Map CreatePayload(IJournal journal, ContentHash id)
     {
         if (journal.TryReadPayload(id, id, out var json) && LiteralReader.TryRead(json.Span, out var literal, out _) && literal is Literal.Map map)
@@ -157,5 +159,5 @@ internal sealed class ObjectNames(IJournal journal)
     }
 
     public const int PrefixLengthMin = 6;
-    private static readonly Lock Naming = new();   // a node carries out several commands at once
+    private static readonly Lock Naming = new();   // The lock is needed because a running node executes several commands at once.
 }

@@ -1,11 +1,11 @@
 namespace Hhs.Node.Commands;
 
-/// <summary>Marks for what a removed device shows and members do not: it wrote that before it heard of its removal.</summary>
+/// <summary>Marks the rows that exist only on a removed device, because the device wrote them before it learned of its removal.</summary>
 internal static class OnlyHere
 {
-    /// <summary>The contents with a mark behind each row that members lack.</summary>
-    /// <param name="here">The contents as this device shows them.</param>
-    /// <param name="ofMembers">The same without what counts only here.</param>
+    /// <summary>Returns the contents with an extra column that marks each row that the members do not have.</summary>
+    /// <param name="here">The contents as this device sees them.</param>
+    /// <param name="ofMembers">The contents as the members see them, without this device's ignored changes.</param>
     public static Shown Mark(Shown here, Shown ofMembers)
     {
         var shared = ofMembers.Rows.CountBy(row => KeyOf(ofMembers, row), StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
@@ -19,11 +19,12 @@ internal static class OnlyHere
         return here with { Columns = [.. here.Columns, ""], Rows = rows };
     }
 
-    // A row's number moves with the rows before it, and a map has the columns that its items have.
+    // Returns a key for comparing rows. It leaves out the row number, which shifts with earlier rows, and empty cells, since a map's
+    // columns depend on its items.
     private static string KeyOf(Shown shown, IReadOnlyList<string> row) => string.Join('\n', shown.Columns.Zip(row)
         .Where((cell, i) => cell.Second.Length > 0 && !(i == 0 && (cell.First is "index" or "record")))
         .Select(cell => $"{cell.First}\t{cell.Second}").Order(StringComparer.Ordinal));
 
-    /// <summary>The mark.</summary>
+    /// <summary>The text that marks such a row.</summary>
     public const string Text = "only here";
 }

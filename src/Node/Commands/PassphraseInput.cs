@@ -4,11 +4,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Passphrase of the identity: out of an open file, from the environment, or typed. Not an argument, which others on the machine see.</summary>
-/// <param name="descriptor">The file, if one is named.</param>
+/// <summary>Reads the identity's passphrase from a file descriptor, the environment or a prompt.</summary>
+/// <remarks>The passphrase is never an argument, because other users of the machine can see arguments.</remarks>
+/// <param name="descriptor">The value of <c>--passphrase-fd</c>, or null if that option was not given.</param>
 internal sealed class PassphraseInput(int? descriptor)
 {
-    /// <summary>The passphrase, asked for in a terminal if nobody has given it.</summary>
+    /// <summary>Returns the passphrase. If none was supplied, prompts for it in a terminal, or throws if standard input is redirected.</summary>
     public string Read(HhsSettings settings)
     {
         string file = IdentityFile.PathOf(settings)!;
@@ -17,14 +18,14 @@ internal sealed class PassphraseInput(int? descriptor)
         return Ask($"Passphrase of {file}:");
     }
 
-    /// <summary>What the command was given; null if nothing.</summary>
+    /// <summary>Returns the passphrase from <c>--passphrase-fd</c> or <c>HHS_PASSPHRASE</c>, or null if neither is set.</summary>
     public string? Given()
     {
         if (descriptor is { } file) return ReadLine(file);
         return Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } variable ? variable : null;
     }
 
-    /// <summary>Asks for a line: in a terminal without showing it.</summary>
+    /// <summary>Reads one line of input. In a terminal, prints the question first and hides the typed characters.</summary>
     public static string Ask(string question)
     {
         if (Console.IsInputRedirected) return Console.In.ReadLine() ?? throw CommandException.BadInput($"standard input ends before this line: {question}");
@@ -42,7 +43,7 @@ internal sealed class PassphraseInput(int? descriptor)
     private static string ReadLine(int descriptor)
     {
         string name = string.Create(CultureInfo.InvariantCulture, $"--passphrase-fd {descriptor}");
-        // One that was not handed to this process is the runtime's own, and may never have a line.
+        // A descriptor that this process did not inherit belongs to the .NET runtime, and reading it could block forever.
         if (OperatingSystem.IsWindows() || !HandedFiles.Have(descriptor))
             throw CommandException.BadInput($"{name} names no file that is open here: open it by 3<FILE, where the shell can, or set {Variable}");
         try

@@ -3,10 +3,10 @@ using Hhs.Actors.Configuration;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Files and folders that people name. No shell puts the home folder in the place of <c>~</c> in <c>--file=~/sale.json</c>, or in quotes.</summary>
+/// <summary>Parses paths on the command line and expands <c>~</c>, which a shell does not do in <c>--file=~/sale.json</c> or inside quotes.</summary>
 internal static class Paths
 {
-    /// <summary>Reads the path of an option or argument.</summary>
+    /// <summary>Parses the path of an option or argument. Returns null after adding an error to the result.</summary>
     public static string? Parse(ArgumentResult result)
     {
         string text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";

@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Addresses that people type.</summary>
+/// <summary>Parses peer addresses and listening addresses from the command line.</summary>
 internal static class Peers
 {
     public static IReadOnlyList<PeerAddress> Parse(IEnumerable<string> texts) => [.. texts.Select(Parse)];

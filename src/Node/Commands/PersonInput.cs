@@ -5,15 +5,17 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>A recovery phrase that a person is shown, or types. It is read from standard input, since others on the machine see arguments.</summary>
+/// <summary>
+/// Shows a recovery phrase, and reads one from standard input. The phrase is never an argument, because other users of the machine can see arguments.
+/// </summary>
 internal static class PersonInput
 {
-    /// <summary>The 24 words, on one line or on several. A terminal does not show them.</summary>
+    /// <summary>Reads the 24 words of a recovery phrase from one or more lines, and returns the user's key. A terminal hides the typed words.</summary>
     public static SecretKey ReadWords(Report report)
     {
         if (!report.Json) Console.Error.WriteLine($"The {PersonWords.Count} words of your recovery phrase (they are not shown):");
         string typed = "";
-        // An empty line or a mistake ends nothing: the rest of a pasted phrase would go to the shell, and into its history.
+        // Keep reading after an empty line or a typo. Otherwise the rest of a pasted phrase would end up in the shell and its history.
         while (typed.Length <= PersonWords.TextCharsMax && ReadSecret() is { } line)
         {
             typed += line + "\n";
@@ -25,7 +27,7 @@ internal static class PersonInput
             : throw CommandException.BadInput($"{why.Detail}. Type the phrase as 'hhs id --words' showed it");
     }
 
-    /// <summary>Shows a phrase with numbers; for scripts as the field <c>words</c>.</summary>
+    /// <summary>Prints a recovery phrase as numbered words, or with <c>--json</c> as the field <c>words</c>.</summary>
     public static void Show(Report report, SecretKey person)
     {
         var words = PersonWords.Write(person);
@@ -33,7 +35,7 @@ internal static class PersonInput
         report.Write(() => new JsonObject { ["words"] = string.Join(' ', words) }, () => string.Join('\n', lines));
     }
 
-    /// <summary>Asks for three words of a phrase that was shown; true if they were typed back.</summary>
+    /// <summary>Asks for three random words of the phrase that was just shown. Returns true if the user types them correctly.</summary>
     public static bool IsTypedBack(SecretKey person)
     {
         var words = PersonWords.Write(person);

@@ -3,10 +3,10 @@ using Hhs.Actors.Private;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Sentences about the place of the recovery phrase, read from the store as it is.</summary>
+/// <summary>Messages about where the recovery phrase is stored, based on the current state of the store.</summary>
 internal static class PhraseNotes
 {
-    /// <summary>A warning while the phrase is not known to be on paper, or something of it is left here; otherwise null.</summary>
+    /// <summary>Returns a warning if the phrase is not known to be written down, or traces of it remain on this device. Otherwise returns null.</summary>
     public static string? Warning(IJournal journal)
     {
         var setting = new PersonSetting(journal);
@@ -21,11 +21,11 @@ internal static class PhraseNotes
         }
         catch (JournalException unreadable)
         {
-            return unreadable.Message;   // a node runs without its key file
+            return unreadable.Message;   // Only warn, because a node can run without its key file.
         }
     }
 
-    /// <summary>The reason why the phrase cannot be shown.</summary>
+    /// <summary>Returns the reason why this device cannot show the recovery phrase.</summary>
     public static string WhyNotHere(IJournal journal)
     {
         var setting = new PersonSetting(journal);
@@ -35,7 +35,7 @@ internal static class PhraseNotes
             + "If the phrase is on paper, type it into 'hhs device add'. If it is lost, 'hhs id --new-words' makes another";
     }
 
-    /// <summary>The result of deleting the phrase.</summary>
+    /// <summary>Returns the message to print after the phrase was deleted, including any files that may still contain it.</summary>
     public static string AfterForgetting(IJournal journal, string dataDirectory)
     {
         if (new PersonSetting(journal).IsCleaningOwed) return $"They are deleted, but {NotErased}.";

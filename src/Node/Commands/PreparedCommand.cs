@@ -1,13 +1,17 @@
 namespace Hhs.Node.Commands;
 
-/// <summary>Command whose arguments are completed by the process that they were typed in.</summary>
-/// <remarks>A running node that carries it out has other folders, pipes and rights.</remarks>
+/// <summary>A command whose arguments are completed by the calling process before the command runs, for example with the contents of a file.</summary>
+/// <remarks>
+/// This is needed because the command may be forwarded to a running node, which has a different working directory, pipes and file permissions.
+/// </remarks>
 internal sealed class PreparedCommand(string name, string description, PreparedCommand.Preparation prepare) : Command(name, description)
 {
     /// <summary>Completes the arguments of a parsed command.</summary>
     public delegate Task<PreparedArguments> Preparation(ParseResult parsed, string[] arguments, CancellationToken cancel);
 
-    /// <summary>Completes the arguments, if the parsed command is one that needs it.</summary>
+    /// <summary>
+    /// Completes the arguments if the parsed command is a <see cref="PreparedCommand"/>. Otherwise, or for a help request, returns them unchanged.
+    /// </summary>
     public static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel)
     {
         if (parsed.CommandResult.Command is not PreparedCommand command) return new(arguments);
@@ -15,14 +19,14 @@ internal sealed class PreparedCommand(string name, string description, PreparedC
         return isForHelp ? new(arguments) : await command.Prepare(parsed, arguments, cancel);
     }
 
-    /// <summary>Puts the text of a file, if one is named, into a hidden option.</summary>
-    /// <param name="file">Names the file.</param>
-    /// <param name="content">Takes its text.</param>
-    /// <param name="read">Reads it.</param>
+    /// <summary>Returns a preparation that reads the file named by one option, and passes its text in a hidden option.</summary>
+    /// <param name="file">The option that names the file. If it is absent, the arguments stay unchanged.</param>
+    /// <param name="content">The hidden option that receives the text.</param>
+    /// <param name="read">Reads the file at a path.</param>
     public static Preparation ReadFile(Option<string?> file, Option<string?> content, Func<string, string> read) => (parsed, arguments, _) =>
         Task.FromResult(new PreparedArguments(parsed.GetValue(file) is { } path ? With(arguments, $"{content.Name}={read(path)}") : arguments));
 
-    /// <summary>Adds options to arguments.</summary>
+    /// <summary>Returns the arguments with more options added, before any <c>--</c> separator.</summary>
     public static string[] With(string[] arguments, params string[] options)
     {
         int end = Array.IndexOf(arguments, "--") is >= 0 and var found ? found : arguments.Length;
@@ -32,7 +36,7 @@ internal sealed class PreparedCommand(string name, string description, PreparedC
     private Preparation Prepare => prepare;
 }
 
-/// <summary>Complete arguments of a command, and what has to last until it has ended.</summary>
+/// <summary>The completed arguments of a command, and any input resource that must stay open until the command ends.</summary>
 internal sealed record PreparedArguments(string[] Arguments, IDisposable? Input = null) : IDisposable
 {
     public void Dispose() => Input?.Dispose();

@@ -1,9 +1,9 @@
 namespace Hhs.Node.Commands;
 
-/// <summary>A question that a person answers with yes or no.</summary>
+/// <summary>Asks the user a yes-or-no question.</summary>
 internal static class Question
 {
-    /// <summary>Asks on standard error. Anything but yes is no, also the end of the input.</summary>
+    /// <summary>Prints a question on standard error, and returns true for "y" or "yes". Any other answer, or the end of the input, means no.</summary>
     public static bool IsYes(string question)
     {
         Console.Error.WriteLine($"{question} [y/N]");

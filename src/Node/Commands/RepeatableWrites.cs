@@ -9,10 +9,12 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Writes that can be repeated after an interruption: stored ones are found in the log by the import's name, and skipped.</summary>
+/// <summary>
+/// The writes of an import that can be resumed after an interruption. Writes that an earlier run has stored are found in the log, and skipped.
+/// </summary>
 /// <remarks>
-/// Before its stamp, each operation's nonce says which import it is of, by whom and to which object, and what was written. So the input may have
-/// been mended meanwhile, and what was stored without being acknowledged is found, too.
+/// Each operation's nonce begins with two hashes: one of the import (its name, author, command and object), and one of the written content.
+/// So the user may correct the input between runs, and a write that was stored but never acknowledged is found too.
 /// </remarks>
 internal sealed class RepeatableWrites
 {
@@ -21,7 +23,8 @@ internal sealed class RepeatableWrites
         Description = "Any name for this import. A later run with the same name skips what is stored already", HelpName = "NAME",
     };
 
-    // A name that nobody has used: there is nothing to look for. Whoever asks a running node knows it, should that node be lost.
+    // Carries a newly generated import name, so the log need not be searched.
+    // The calling process generates the name, so that it can still print the name if the running node fails.
     private static readonly Option<string?> Fresh = new("--new-import") { Hidden = true };
 
     private readonly ObjectHandle _handle;
@@ -38,11 +41,11 @@ internal sealed class RepeatableWrites
         command.Options.Add(Fresh);
     }
 
-    /// <summary>Reads from the object's log what is stored of the import already.</summary>
+    /// <summary>Begins an import. If <c>--import</c> was given, first searches the object's log for the writes that are already stored.</summary>
     public static async Task<RepeatableWrites> OpenAsync(ParseResult parsed, StoredObjects store, ObjectHandle handle, CancellationToken cancel)
     {
         string? given = parsed.GetValue(Given);
-        // The original's sets have no room for a nonce. What is added again there is still there once.
+        // A set of the TypeScript version cannot store a nonce. Repeating an import is harmless there, because an element that is added twice appears once.
         bool isFound = ObjectNames.CreatePayload(store.Journal, handle.Root).Text("type") != SetType.Id;
         if (given is not null && !isFound)
             throw CommandException.BadInput("a set made with --for-originals cannot store the name of an import: leave --import out");
@@ -53,7 +56,7 @@ internal sealed class RepeatableWrites
         return writes;
     }
 
-    // The nonce is in the root's entry, also where that writes to a nested object.
+    // Searches the root object's log, because the nonce is in the root's entry even if that entry writes to a nested object.
     private async Task FindAsync(ObjectHandle root, CancellationToken cancel)
     {
         await foreach (var page in root.LogAsync(cancel).Chunk(PageEntries).WithCancellation(cancel))
@@ -64,23 +67,28 @@ internal sealed class RepeatableWrites
         }
     }
 
-    /// <summary>Gives what comes from standard input a name, where the arguments have none for it.</summary>
+    /// <summary>Adds a generated import name to the arguments, unless they already have <c>--import</c>.</summary>
     public static string[] Named(ParseResult parsed, string[] arguments) =>
         parsed.GetValue(Given) is null ? PreparedCommand.With(arguments, $"{Fresh.Name}={NewName()}") : arguments;
 
-    /// <summary>How to go on with what was stopped, as a sentence to put behind the reason; nothing where no import has begun.</summary>
+    /// <summary>
+    /// Returns a sentence on how to resume the import, to append to an error message. It is empty if the arguments have no generated import name.
+    /// </summary>
     public static string HowToGoOn(string[] arguments) =>
         Array.Find(arguments, a => a.StartsWith($"{Fresh.Name}=", StringComparison.Ordinal)) is { } fresh ? HowToGoOn(fresh[(Fresh.Name.Length + 1)..]) : "";
 
-    /// <summary>How to go on with it.</summary>
+    /// <summary>Returns a sentence on how to resume this import, or an empty text if the object's type cannot store the import's name.</summary>
     public string HowToGoOn() => _isFound ? HowToGoOn(_name) : "";
 
-    /// <summary>Writes, or finds what an earlier run has written; answers the entry.</summary>
-    /// <param name="what">What is written, as the input has it.</param>
+    /// <summary>Applies an operation unless an earlier run has already stored it, and returns the entry's hash in both cases.</summary>
+    /// <param name="what">The content as the input has it, which identifies the write.</param>
     /// <param name="command">The operation.</param>
     public Task<ContentHash> WriteAsync(Literal what, IObjectCommand command) => WriteAsync(what, _ => command);
 
-    /// <summary>The same, where only who writes has to know how: what was removed cannot be removed again.</summary>
+    /// <summary>
+    /// Like the other overload, but builds the operation only if it must be written.
+    /// Building a removal can fail if an earlier run has already removed the element.
+    /// </summary>
     public Task<ContentHash> WriteAsync(Literal what, Func<Literal, IObjectCommand> operation)
     {
         string content = Short(what);
@@ -89,7 +97,7 @@ internal sealed class RepeatableWrites
             : _handle.ApplyAsync(operation(what), new Byline(Mark: NextMark()) { Prefix = _mark + content });
     }
 
-    // A count takes less room in the store than random bytes do.
+    // Use a counter, because it takes less space in the store than random bytes.
     private string NextMark() => (_made++ % 100_000_000).ToString("D8", CultureInfo.InvariantCulture);
 
     private void Find(ContentHash entry, Literal? said)
@@ -108,7 +116,7 @@ internal sealed class RepeatableWrites
 
     private static string Short(Literal what) => CanonicalJson.Hash(what).ToString()[..MarkLength];
 
-    private const int MarkLength = 12;   // 72 bits
+    private const int MarkLength = 12;   // 12 characters of Base64 are 72 bits.
     private const int NewNameLength = 10;
     private const int PageEntries = 1_000;
 }

@@ -19,10 +19,10 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Contents of an object as <c>hhs show</c> shows them: JSON for scripts, a table with a line below it for people.</summary>
+/// <summary>The contents of an object as <c>hhs show</c> prints them: JSON for scripts, or a table and a summary line for people.</summary>
 internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnumerable<IReadOnlyList<string>> Rows, string Line)
 {
-    /// <summary>What is wrong with the object, below all else; null for nothing.</summary>
+    /// <summary>Gets a warning about the object, which is printed below the summary line, or null if there is none.</summary>
     public string? Warning { get; init; }
 
     public static Task<Shown> ReadAsync(ObjectHandle handle, Position? at) => handle.TypeId switch
@@ -49,7 +49,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
     {
         var total = await counter.ValueAsync(at);
         var totals = await counter.TotalsAsync(at);
-        // A JSON number is a double to most readers.
+        // Totals are written as strings, because most JSON parsers read a number as a double and would lose digits.
         var byAuthor = new JsonObject([.. totals.Select(t => KeyValuePair.Create(t.Key, (JsonNode?)Number(t.Value)))]);
         return new(
             new() { ["value"] = Number(total), ["byAuthor"] = byAuthor },
@@ -58,7 +58,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
             $"value {Number(total)}");
     }
 
-    // Of any type, as it describes itself.
+    // Reads an object of any registered type through the generic query for its value.
     private static async Task<Shown> ValueAsync(ObjectHandle handle, Position? at)
     {
         var (value, row) = await handle.AskAsync<PlainValue>(new ObjectMessages.GetValue(), at);
@@ -73,7 +73,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
 
     private static async Task<Shown> LogAsync(LogHandle log, Position? at)
     {
-        // A partial copy lacks the first records.
+        // A partial copy lacks the first records, so the numbering starts after them.
         var (before, records) = await log.Object.AskAsync<LogMessages.HeldRecords>(new LogMessages.GetHeld(), at);
         var json = JsonLine.Each(records, r => new JsonObject { ["entry"] = r.Entry.ToString(), ["author"] = r.Author, ["value"] = JsonLine.From(r.Value) });
         return new(
@@ -87,7 +87,8 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
     {
         var fields = await record.FieldsAsync(at);
         int disputed = (await record.Object.ConflictsAsync(at)).Count;
-        bool isPart = (await record.Object.StatusAsync()).Part is not null;   // that there are nested objects is known of a part, and no more
+        // A partial copy knows that nested objects exist, but not their types or contents.
+        bool isPart = (await record.Object.StatusAsync()).Part is not null;
         var kinds = new Dictionary<ContentHash, string?>();
         foreach (var child in fields.Select(f => f.Child).OfType<ContentHash>())
             kinds[child] = isPart ? null : Kinds.Of((await record.Object.NestedAsync(child)).TypeId);

@@ -3,7 +3,7 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>One of the values that concurrent operations disagree about.</summary>
+/// <summary>Formats one of the conflicting values that concurrent operations have written.</summary>
 internal static class ShownCandidate
 {
     public static JsonObject Json(ConflictCandidate candidate) => new()

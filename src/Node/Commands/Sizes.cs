@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Sizes that a person typed: <c>512MiB</c>, <c>10 GiB</c>, <c>4096</c>.</summary>
+/// <summary>Parses and formats sizes in bytes, such as <c>512MiB</c>, <c>10 GiB</c> or <c>4096</c>.</summary>
 internal static class Sizes
 {
-    /// <summary>The option's size in bytes; null when it was not given.</summary>
+    /// <summary>Returns the size that an option gives, in bytes, or null if the option was left out.</summary>
     public static long? Read(Option<string?> option, ParseResult parsed)
     {
         if (parsed.GetValue(option) is not { } text) return null;
@@ -24,7 +24,7 @@ internal static class Sizes
         return true;
     }
 
-    /// <summary>A size as a person reads it.</summary>
+    /// <summary>Formats a number of bytes as B, KiB or MiB.</summary>
     public static string Text(double bytes) => bytes switch
     {
         < 1 << 10 => $"{Number(bytes)} B",

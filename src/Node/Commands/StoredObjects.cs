@@ -10,20 +10,22 @@ using Hhs.Peer;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Objects of a store, for one command: by the node that has it open, or without actors, which take longer to start than most commands run.</summary>
+/// <summary>Gives one command access to the objects of a store, either through a node or through a peer without actors.</summary>
+/// <remarks>The peer exists because an actor system takes longer to start than most commands take to run.</remarks>
 internal sealed class StoredObjects : IAsyncDisposable
 {
     private readonly HhsNode? _node;
     private readonly LoopPeer? _peer;
-    private readonly ConcurrentDictionary<ContentHash, int> _reported = new();   // of each opened object, the quarantined entries in its last warning
+    // For each opened object, this holds the number of quarantined entries at the last check.
+    private readonly ConcurrentDictionary<ContentHash, int> _reported = new();
 
-    /// <summary>Those of a node, which is disposed of with them.</summary>
+    /// <summary>Accesses the objects through a node. Disposing this instance also disposes the node.</summary>
     public StoredObjects(HhsNode node, SecretKey identity) => (_node, Journal, Identity) = (node, node.Journal, identity);
 
-    /// <summary>Those of a store that nobody has open.</summary>
+    /// <summary>Accesses the objects of a store that no node has open, without starting actors.</summary>
     /// <param name="journal">The store.</param>
-    /// <param name="identity">Key of the store's node.</param>
-    /// <param name="settings">The types that it knows, and its stamps.</param>
+    /// <param name="identity">The secret key of the store's node.</param>
+    /// <param name="settings">The settings for object types, stamps and attachments.</param>
     /// <param name="isSerial">See <see cref="PeerEnvironment.IsSerial"/>.</param>
     public StoredObjects(IJournal journal, SecretKey identity, HhsSettings settings, bool isSerial)
     {
@@ -35,33 +37,35 @@ internal sealed class StoredObjects : IAsyncDisposable
 
     public IJournal Journal { get; }
 
-    /// <summary>Gets a warning for each opened object that has quarantined entries; null if the command reports that itself.</summary>
+    /// <summary>
+    /// Gets or sets the output for warnings about opened objects that have quarantined entries. Null if the command reports such damage itself.
+    /// </summary>
     public Report? Warnings { get; set; }
 
-    /// <summary>Key of the store's node.</summary>
+    /// <summary>Gets the secret key of the store's node.</summary>
     public SecretKey Identity { get; }
 
     public PublicKey PublicKey => Identity.PublicKey;
 
-    /// <summary>The node, or the peer in its place.</summary>
+    /// <summary>Gets the node, or the peer that is used instead of a node.</summary>
     public IPersonHost Host => (IPersonHost?)_node ?? _peer!;
 
-    /// <summary>The home of the person to whom this device belongs.</summary>
+    /// <summary>Gets the user's home: the private object that lists the user's private objects, devices and names for people.</summary>
     public PersonHome Home => Keeper.Home;
 
-    /// <summary>Keeps that home complete.</summary>
+    /// <summary>Gets the service that keeps the user's home up to date.</summary>
     public PrivateIndexSync Keeper => _node?.Keeper ?? _peer!.Keeper;
 
-    /// <summary>Adds and reads files.</summary>
+    /// <summary>Gets the store that adds and reads attachments.</summary>
     public AttachmentStore Attachments => _node?.Attachments ?? new(_peer!);
 
-    /// <summary>Knows which files the objects name.</summary>
+    /// <summary>Gets the attachment manager, which knows the attachments that each object refers to.</summary>
     public AttachmentKeeper Kept => _node?.Kept ?? _peer!.Kept;
 
-    /// <summary>The devices of a person.</summary>
+    /// <summary>Gets the devices of this device's user.</summary>
     public OwnDevices Devices => new(Host, Home);
 
-    /// <summary>An object that is here.</summary>
+    /// <summary>Opens a stored object, and warns if it has damaged entries.</summary>
     public async Task<ObjectHandle> OpenAsync(ContentHash id)
     {
         try
@@ -74,13 +78,13 @@ internal sealed class StoredObjects : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes an object.</summary>
+    /// <summary>Creates an object.</summary>
     public Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create) =>
         _node?.CreateAsync(create) ?? _peer!.CreateAsync(create.Payload, create.Rules, create.IsPrivate);
 
     public async ValueTask DisposeAsync()
     {
-        // The command can have been the first to read a damaged entry.
+        // Check again, because the command may have been the first to read a damaged entry.
         foreach (var (id, _) in _reported) WarnOfNewDamage(id);
         if (_node is not null)
         {
@@ -106,14 +110,14 @@ internal sealed class StoredObjects : IAsyncDisposable
         }
     }
 
-    // The next command opens a long object by it.
+    // Saves the index of each open object, so that the next command can open a long object quickly.
     private void KeepIndexes()
     {
         try
         {
             foreach (var open in _peer!.Replicas.Open) if (open.Local is { } local) StoredReplica.KeepIndex(Journal, local.Replica);
         }
-        catch (JournalException)   // it is made anew the next time
+        catch (JournalException)   // The index is only a cache, and is rebuilt the next time.
         {
         }
     }

@@ -2,7 +2,7 @@ using Hhs.Actors.Tracker;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>The option <c>--tracker</c>: who knows where peers are.</summary>
+/// <summary>Defines and parses the option <c>--tracker</c>. A tracker is a server that knows the addresses of peers.</summary>
 internal static class Trackers
 {
     public static Option<string[]> Option() => Options.Repeated("--tracker", "[KEYID@]ws://HOST:PORT",

@@ -6,12 +6,12 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Reader of conditions and operations in words, as the description of a type has them.</summary>
-/// <param name="value">Reads a value.</param>
-/// <param name="text">The whole that was typed, for messages.</param>
+/// <summary>Parses conditions and operations written as words, such as <c>add 5</c>, using the syntax in a type's description.</summary>
+/// <param name="value">Parses a value.</param>
+/// <param name="text">The complete text that the user typed, for error messages.</param>
 internal sealed class TypeWords(Func<string, Literal> value, string text)
 {
-    /// <summary>The condition that a word says; null if the type has none of that name, or not so.</summary>
+    /// <summary>Parses a condition. Returns null if the type has no condition of that name, or the argument is missing or not expected.</summary>
     public Requirement? Condition(SpaceMember member, string word, string? argument)
     {
         string kind = word == "equals" ? "is" : word;
@@ -29,23 +29,25 @@ internal sealed class TypeWords(Func<string, Literal> value, string text)
         });
     }
 
-    /// <summary>The operation that a word says, and what it takes; null if the type has none of that name, or not so.</summary>
+    /// <summary>
+    /// Parses an operation and its arguments. Returns null if the type has no operation of that name, or the argument is missing or not expected.
+    /// </summary>
     public (TypeOperation Operation, Literal[] Arguments)? Operation(string typeId, string word, string? argument) =>
         Kinds.Types.Describe(typeId)?.Operation(word) is { } operation && Read(operation.Takes, argument, isOperation: true) is { } given
             ? (operation, given) : null;
 
-    /// <summary>The conditions of a type, for a message.</summary>
+    /// <summary>Returns the conditions of a type, as a list for error messages.</summary>
     public static string ConditionsOf(string typeId) =>
         Kinds.Types.Describe(typeId) is { Conditions: { Count: > 0 } all } ? string.Join(", ", all) : "none in words";
 
-    /// <summary>The operations of a type, for a message.</summary>
+    /// <summary>Returns the operations of a type, as a list for error messages.</summary>
     public static string OperationsOf(string typeId) =>
         Kinds.Types.Describe(typeId) is { Operations: { Count: > 0 } all } ? string.Join(", ", all.Select(WordsOf)) : "none in words";
 
     private static string WordsOf(TypeOperation operation) =>
         operation.Takes.StartsWith("INDEX", StringComparison.Ordinal) ? $"{operation.Words} (-1 is the end)" : operation.Words;
 
-    // What a type says that it takes; null where there is something missing, or too much.
+    // Parses an argument according to a pattern such as FIELD=VALUE. Returns null if the argument is missing, or is given although none is expected.
     private Literal[]? Read(string takes, string? given, bool isOperation)
     {
         if (takes.Length == 0) return given is null ? [] : null;
@@ -75,7 +77,7 @@ internal sealed class TypeWords(Func<string, Literal> value, string text)
         _ => value(given),
     };
 
-    // An operation has a number of 64 bits, a condition one of any length.
+    // Parses a whole number. In an operation it must fit into 64 bits, and in a condition it may be larger.
     private string Whole(string given, bool isOperation)
     {
         if (given.Length <= DigitsMax && BigInteger.TryParse(given, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))

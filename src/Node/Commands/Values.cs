@@ -4,20 +4,20 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Values as a person types and reads them: text, or JSON where asked for.</summary>
+/// <summary>Parses and formats values on the command line. A value is plain text unless the user asks for JSON.</summary>
 internal static class Values
 {
     public static Option<bool> JsonOption() => new("--json-value") { Description = "Values are JSON: a number, text, array, object, true or false" };
 
-    /// <summary>What was typed, as a value.</summary>
+    /// <summary>Converts an argument to a value, either as plain text or as JSON.</summary>
     public static Literal Parse(string text, bool asJson) => asJson ? Json(text, $"the value '{Reject.Excerpt(text)}'") : text;
 
-    /// <summary>Whether a text is JSON of something else than a text.</summary>
+    /// <summary>Returns true if a text is valid JSON for a value other than a string.</summary>
     public static bool IsJson(string text) => LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out _) && literal is not Literal.String;
 
-    /// <summary>Reads JSON that a person supplied.</summary>
+    /// <summary>Parses JSON that the user supplied, and throws a usage error if it is invalid.</summary>
     /// <param name="text">The JSON text.</param>
-    /// <param name="what">What it is called in a message.</param>
+    /// <param name="what">The name of the input in error messages.</param>
     public static Literal Json(string text, string what)
     {
         if (LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out var why)) return literal;
@@ -25,10 +25,12 @@ internal static class Values
         throw CommandException.BadInput($"{what} {fault}: {why.Detail}");
     }
 
-    /// <summary>A text as it is, an attachment by its name, anything else as JSON; harmless to a terminal.</summary>
+    /// <summary>
+    /// Formats a value for a terminal, with control characters escaped: a string as plain text, an attachment by its name, and other values as JSON.
+    /// </summary>
     public static string Text(Literal value) => Report.Visible(Plain(value));
 
-    /// <summary>The beginning of that, for a refusal.</summary>
+    /// <summary>Formats the beginning of a value, for an error message.</summary>
     public static string Excerpt(Literal value) => Report.Visible(Reject.Excerpt(Plain(value)));
 
     private static string Plain(Literal value)

@@ -7,7 +7,7 @@ using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs device</c>: the command for your devices, and <c>add</c>, which has this one be yours by your recovery phrase.</summary>
+/// <c>hhs device</c> and its subcommand <c>add</c>, which uses the recovery phrase to make this device one of the user's devices.
 internal static class DeviceCommand
 {
     public static Command Make()
@@ -45,7 +45,7 @@ internal static class DeviceCommand
                 context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => $"{Nothing}: {HowToGetThem}");
             return ExitCode.Ok;
         }
-        // Peers and trackers are named once somebody listens to what becomes of them.
+        // Add peers and trackers only after subscribing to their failures, so that no failure is missed.
         await using var node = await context.StartAsync(settings with
         {
             Peers = [], Trackers = [], Objects = settings.Objects with { FetchTimeout = SearchTime.Longest(settings) },
@@ -75,7 +75,7 @@ internal static class DeviceCommand
             + $"A relay with an allow list needs --allow {node.KeyId}, too")
         : new(ExitCode.Network, $"no peer could be reached{(trouble.Any is { } why ? $": {why}" : "")}");
 
-    // Tells of each object whether this device reads it, or why not.
+    // Prints for each object whether this device can read it, or why it cannot, and returns all results.
     private static async Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> TellAsync(
         Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, Action? before = null)
     {

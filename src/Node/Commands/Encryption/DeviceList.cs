@@ -5,13 +5,13 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs device</c> and <c>hhs device name</c>: your devices by their names, and where your recovery phrase is.</summary>
+/// <c>hhs device</c> and <c>hhs device name</c>: list and name the user's devices, and say where the recovery phrase is stored.
 internal static class DeviceList
 {
-    /// <summary>The argument that names one of your devices.</summary>
+    /// <summary>Returns the argument that identifies one of the user's devices.</summary>
     public static Argument<string> Argument() => new("KEYID") { Description = "The device's name or key id, as 'hhs device' shows them" };
 
-    /// <summary>The device that a person means by a name or a key.</summary>
+    /// <summary>Returns the key of the device that a name or a key id refers to.</summary>
     public static KeyId Resolve(HomeRecord home, string text) => home.Names.Devices(text) switch
     {
         [var only] => only,
@@ -25,7 +25,7 @@ internal static class DeviceList
     {
         var report = context.Report;
         await using var store = await context.OpenStoredAsync();
-        await store.Keeper.CompleteAsync();   // a device of an earlier release has no name yet
+        await store.Keeper.CompleteAsync();   // Update the device list first, because a device set up by an earlier release has no name yet.
         var devices = await store.Devices.ListAsync();
         if (devices.Count > 0) Show(report, devices);
         var own = new OwnPerson(store.Journal, store.Identity);

@@ -5,7 +5,7 @@ using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs device remove</c>: a lost device reads nothing that comes.</summary>
+/// <c>hhs device remove</c>: revokes a lost device, so that it cannot read later changes.
 internal static class DeviceRemoveCommand
 {
     public static Command Make()
@@ -27,7 +27,7 @@ internal static class DeviceRemoveCommand
         await using var node = await KnownPeers.StartAsync(context, PrivateObjects.In, peers, cancel);
         var home = node.Keeper.Home;
         bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
-        // The name is the one that you saw here: a thief can have renamed devices since.
+        // Resolve the name from the local copy, which the user has seen, because a thief may have renamed devices since.
         var record = await home.ReadAsync();
         var device = DeviceList.Resolve(record, named);
         bool needsConsent = !isMeant && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has);
@@ -68,7 +68,8 @@ internal static class DeviceRemoveCommand
             () => Report.Visible(text));
     }
 
-    // Its own name and the objects that it merely had are no news.
+    // Lists the names and objects that the revoked device wrote, so that the user can check them.
+    // Its own name, and objects that it merely stored, are left out.
     private static void TellWritten(Report report, IReadOnlyList<HomeField> written)
     {
         string[] names = [.. written.Where(field => field.Kind is HomeNames.Person or HomeNames.Device && field.Key != field.Device.ToString())

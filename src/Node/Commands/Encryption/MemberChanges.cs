@@ -6,12 +6,12 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs members OBJECT add</c>, <c>remove</c>, <c>close</c> and <c>name</c>. Each says what the object shows afterwards.</summary>
-/// <param name="context">The command's.</param>
-/// <param name="target">The object, as it was named.</param>
+/// <summary><c>hhs members OBJECT add</c>, <c>remove</c>, <c>close</c> and <c>name</c>. Each prints the resulting state.</summary>
+/// <param name="context">The command's context.</param>
+/// <param name="target">The object's name or id, as the user typed it.</param>
 internal sealed class MemberChanges(CommandContext context, string target)
 {
-    /// <summary>Lets somebody in: by a card, or by a key whose card the object has.</summary>
+    /// <summary>Adds a member, given either a card, or the key id or name of a user whose card the object already contains.</summary>
     public async Task<int> AddAsync(string who, MemberRight? right, CancellationToken cancel)
     {
         bool isCard = CardText.TryRead(who, out var card, out var why);
@@ -32,7 +32,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         return ExitCode.Ok;
     }
 
-    /// <summary>Removes a person, and lists the invitations that this has closed and those that stay open.</summary>
+    /// <summary>Removes a member, and lists the invitations that were revoked by the removal and those that stay open.</summary>
     public async Task<int> RemoveAsync(string who, string[] peers, CancellationToken cancel)
     {
         await using var removal = await Removal.BeginAsync(context, target, peers, cancel);
@@ -57,7 +57,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         return ExitCode.Ok;
     }
 
-    /// <summary>Closes an invitation.</summary>
+    /// <summary>Revokes an invitation, and lists the guests who joined with it and remain members.</summary>
     public async Task<int> CloseAsync(string key, string[] peers, CancellationToken cancel)
     {
         var link = Keys.ParseId(key);
@@ -74,7 +74,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         return ExitCode.Ok;
     }
 
-    /// <summary>Gives a person of the object a name, on all your devices.</summary>
+    /// <summary>Gives a user of the object a name that all of this user's own devices show.</summary>
     public async Task<int> NameAsync(string who, string name, CancellationToken cancel)
     {
         if (HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput(why);

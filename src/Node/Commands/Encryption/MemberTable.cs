@@ -5,10 +5,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary>Output of <c>hhs members OBJECT</c>: the members, the guests that need a decision, and the open invitations.</summary>
-/// <param name="report">Where it goes.</param>
-/// <param name="target">The object, as it was named.</param>
-/// <param name="people">Your names.</param>
+/// <summary>Prints the output of <c>hhs members OBJECT</c>: the members, the guests that need a decision, and the open invitations.</summary>
+/// <param name="report">The command's output.</param>
+/// <param name="target">The object's name or id, as the user typed it.</param>
+/// <param name="people">The user's names for people and devices.</param>
 /// <param name="own">The keys of this device.</param>
 internal sealed class MemberTable(Report report, string target, People people, IReadOnlyList<KeyId> own)
 {
@@ -34,10 +34,10 @@ internal sealed class MemberTable(Report report, string target, People people, I
         string[] Row(string person, string name, string may, string devices) => hasNames ? [person, name, may, devices] : [person, may, devices];
     }
 
-    /// <summary>Shows the guests who came too late.</summary>
+    /// <summary>Shows the guests who have no access because their invitation was revoked while they joined.</summary>
     public void Late(IReadOnlyList<ObjectMember> guests)
     {
-        // Scripts take a line with 'person' for a member.
+        // The field is not called 'person', because scripts treat each line with that field as a member.
         foreach (var one in guests.Where(_ => report.Json)) report.Write(() => new JsonObject
         {
             ["lateGuest"] = one.Person.ToString(), ["cameTo"] = RightOf(one), ["by"] = JsonLine.Array(one.Devices, device => device.ToString()),
@@ -68,13 +68,13 @@ internal sealed class MemberTable(Report report, string target, People people, I
         AccessInvitationNote? NoteOf(ObjectLink link) => notes.FirstOrDefault(note => note.Link == link.Link);
     }
 
-    /// <summary>A member's right, as people are told.</summary>
+    /// <summary>Returns a member's role for display, with a remark if the member no longer receives new keys.</summary>
     public static string May(ObjectMember? one) => RightOf(one) + (one?.IsShutOut == true ? ", but gets nothing new" : "");
 
-    /// <summary>The word for a member's right; null stands for somebody without any.</summary>
+    /// <summary>Returns the word for a member's role, or "nothing" if the member is null.</summary>
     public static string RightOf(ObjectMember? one) => one is null ? "nothing" : NameOf(one.Right);
 
-    /// <summary>The word for a right.</summary>
+    /// <summary>Returns the lowercase word for a role: read, write or manage.</summary>
     public static string NameOf(MemberRight right) => right.ToString().ToLowerInvariant();
 
     private string Marked(ObjectMember one) => May(one) + (IsYou(one) ? " (you)" : "") + (one.IsExtra ? " (extra)" : "");

@@ -4,7 +4,7 @@ using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs members OBJECT</c>: who reads and writes a private object, and how that changes.</summary>
+/// <c>hhs members OBJECT</c>: lists the users of a private object, and has the subcommands that change them.
 internal static class MembersCommand
 {
     public static Command Make()

@@ -3,20 +3,20 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary>People and devices as commands take and show them: by key ids, and by the names that you gave them.</summary>
-/// <param name="names">Your names.</param>
+/// <summary>Translates between the key ids of people or devices and the names that the user gave them.</summary>
+/// <param name="names">The user's names for people and devices.</param>
 internal sealed class People(HomeNames names)
 {
-    /// <summary>Those for a command about an object.</summary>
+    /// <summary>Loads the names that apply to an object.</summary>
     public static async Task<People> OfAsync(ObjectHandle handle) => new(await OwnNotes.Of(handle).AllNamesAsync(handle.RootHandle));
 
-    /// <summary>Your name for a key, with the key's beginning where two have that name; null if you gave none.</summary>
+    /// <summary>Returns the user's name for a key, or null if there is none. If two keys share the name, the key's prefix is added.</summary>
     public string? NameOf(KeyId key) => names.Of(key) is null ? null : names.Shown(key);
 
-    /// <summary>A key with your name for it, if there is one.</summary>
+    /// <summary>Returns "name (key)" if the key has a name, or else only the key.</summary>
     public string Full(KeyId key) => names.Of(key) is { } name ? $"{name} ({key})" : key.ToString();
 
-    /// <summary>The key that a text stands for; null if it is neither a key id nor one of your names.</summary>
+    /// <summary>Returns the key that a key id or a name refers to, or null if the text is neither. Throws if the name is ambiguous.</summary>
     public KeyId? Find(string text)
     {
         if (KeyId.TryParse(Accents.Seen(text), out var key)) return key;
@@ -25,7 +25,7 @@ internal sealed class People(HomeNames names)
         return called is [var only] ? only : null;
     }
 
-    /// <summary>The same for a text that has to be one, or a public key.</summary>
+    /// <summary>Returns the key that a key id, a name or a public key refers to, and throws for any other text.</summary>
     public KeyId Parse(string text, string target)
     {
         if (Find(text) is { } key) return key;

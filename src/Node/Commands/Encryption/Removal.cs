@@ -3,10 +3,11 @@ using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary>Peers' part in the removal of a member or a link: <c>hhs members OBJECT remove</c> and <c>close</c>.</summary>
+/// <summary>Syncs with peers before and after <c>hhs members OBJECT remove</c> and <c>close</c>.</summary>
 /// <remarks>
-/// Texts that nobody here has heard of count no more afterwards, since they can have been written after the removal. So a peer that has the object is asked
-/// first. It is told at once, too: others still write for whoever is removed.
+/// After a removal, the removed user's changes that this device had not received are ignored, because they may have been written later.
+/// So the latest changes are downloaded first. The removal is then sent at once, because other members keep encrypting for the removed user
+/// until they receive it.
 /// </remarks>
 internal sealed class Removal : IAsyncDisposable
 {
@@ -16,14 +17,14 @@ internal sealed class Removal : IAsyncDisposable
 
     private Removal(Report report, HhsNode node, ObjectHandle handle, bool isHeard) => (_report, _node, Object, _isHeard) = (report, node, handle, isHeard);
 
-    /// <summary>The object, with all that its peers have.</summary>
+    /// <summary>Gets the object, including the changes that were downloaded from its peers.</summary>
     public ObjectHandle Object { get; }
 
-    /// <summary>Starts a node, and waits until the peers that have an object have said what is new.</summary>
-    /// <param name="context">The command's.</param>
-    /// <param name="target">The object, as it was named.</param>
-    /// <param name="peers">Peers beside those that the object was synced with.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Starts a node, and waits until it has the latest changes from the object's peers.</summary>
+    /// <param name="context">The command's context.</param>
+    /// <param name="target">The object's name or id, as the user typed it.</param>
+    /// <param name="peers">The addresses of peers to use in addition to those that the object was synced with.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public static async Task<Removal> BeginAsync(CommandContext context, string target, string[] peers, CancellationToken cancel)
     {
         if (!context.HasStore) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give another --data");
@@ -41,8 +42,8 @@ internal sealed class Removal : IAsyncDisposable
         }
     }
 
-    /// <summary>Hands the object to the peers that have it, and warns where there is none.</summary>
-    /// <param name="unheard">The consequence, if none could be asked before.</param>
+    /// <summary>Sends the object to its peers, and warns if no peer could be reached before or after the removal.</summary>
+    /// <param name="unheard">The consequence to print if no peer could be reached before the removal.</param>
     public async Task EndAsync(string unheard)
     {
         var untaken = await KnownPeers.HandOverAsync(_node, [Object.Id]);

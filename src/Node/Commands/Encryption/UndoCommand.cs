@@ -6,7 +6,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs members OBJECT undo</c>: what a thief or a bad manager has changed about the members was never said.</summary>
+/// <c>hhs members OBJECT undo</c>: cancels membership changes that a thief or a malicious manager made, as if they had never been written.
 internal static class UndoCommand
 {
     public static Command Make(Argument<string> target)
@@ -55,7 +55,7 @@ internal static class UndoCommand
             ?? throw CommandException.BadInput($"'{text}' is neither a key id nor an entry (44 characters of Base64), nor a name that you gave");
     }
 
-    // Each argument has to name something: a mistyped one among several would look undone.
+    // Returns the changes that the arguments select. Each argument must match a change, because a mistyped one among several would appear to be undone.
     private static List<MemberChangeUndo.Undoable> Meant(IReadOnlyList<MemberChangeUndo.Undoable> all, IReadOnlyList<ContentHash> ids, Asked asked)
     {
         foreach (var id in ids)

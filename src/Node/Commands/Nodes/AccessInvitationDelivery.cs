@@ -5,26 +5,33 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Delivery of a new link to the peers that its invitation names: a guest comes in only by a log that has the opening.</summary>
+/// <summary>
+/// Sends a new access invitation to the peers that it names. A guest can only join through a peer whose log contains the entry that opened the invitation.
+/// </summary>
 internal static class AccessInvitationDelivery
 {
-    /// <summary>Waits until one of the peers has the object as it is here. False, with a warning, if none does in time.</summary>
+    /// <summary>
+    /// Waits until one of the peers is in sync with this device's copy of the object. Returns false, after a warning, if that does not happen in time.
+    /// </summary>
     public static async Task<bool> SendAsync(
         CommandContext context, HhsNode node, ObjectHandle handle, IReadOnlyList<PeerAddress> peers, string target, CancellationToken cancel)
     {
-        var trouble = CommandIo.Current is null ? PeerTrouble.Watch(node, context.Report.Json) : null;   // a running node tells its own troubles
+        // A running node reports connection errors itself.
+        var trouble = CommandIo.Current is null ? PeerTrouble.Watch(node, context.Report.Json) : null;
         foreach (var peer in peers) node.AddPeer(peer);
         var waited = Stopwatch.StartNew();
         var wait = new SyncWait(SyncGoal.Both)
         {
-            Keys = [.. peers.Select(peer => peer.KeyId)],   // a running node has other peers, too, and a guest does not ask those
+            // Only the named peers count. A running node has other peers too, but a guest does not connect to those.
+            Keys = [.. peers.Select(peer => peer.KeyId)],
             Patience = context.Settings.Objects.FetchTimeout,
             EndsAsync = async _ => (trouble?.IsHeardOf(peers, []) ?? waited.Elapsed > ConnectsWithin)
                 && !(await node.PeersAsync(cancel)).Any(session => peers.Any(peer => peer.KeyId == session.KeyId.Hash)),
         };
         if (await wait.ForAsync(handle, cancel))
         {
-            JoinCommand.KeepInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });   // a removal asks there first
+            // Remember these peers, so that a later removal of a member syncs with them first.
+            JoinCommand.KeepInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });
             await node.HandOverAsync([]);
             return true;
         }

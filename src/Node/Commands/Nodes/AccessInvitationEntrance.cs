@@ -6,17 +6,17 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Coming into a private object by the link of an invitation, and what members owe one another then.</summary>
+/// <summary>Joins a private object with the key of an access invitation, and performs the membership upkeep that follows a sync.</summary>
 internal static class AccessInvitationEntrance
 {
-    /// <summary>Has this device be a member, and says what it may.</summary>
-    /// <param name="report">Who is told.</param>
+    /// <summary>Makes this device a member of a private object, and prints whether it may read or write.</summary>
+    /// <param name="report">The command's output.</param>
     /// <param name="node">The node.</param>
-    /// <param name="handle">The object.</param>
-    /// <param name="link">The link.</param>
-    /// <param name="isOverAsync">Whether it has taken too long; throws where it is hopeless.</param>
-    /// <param name="nobody">Makes the failure for the case that no peer with the object is connected.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="handle">The private object.</param>
+    /// <param name="link">The secret key from the invitation.</param>
+    /// <param name="isOverAsync">Returns true when the wait has timed out, and throws if it cannot succeed.</param>
+    /// <param name="nobody">Creates the error for the case that no connected peer has the object.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public static async Task ComeInAsync(
         Report report, HhsNode node, ObjectHandle handle, SecretKey link, Func<Task<bool>> isOverAsync, Func<CommandException> nobody, CancellationToken cancel)
     {
@@ -33,14 +33,14 @@ internal static class AccessInvitationEntrance
         }
         await coming;
         var right = (await handle.StatusAsync(cancel)).Access;
-        if (right < MemberAccess.Read) return;   // the closing of the link came just now, and the command tells of that
+        if (right < MemberAccess.Read) return;   // The invitation was revoked just now, and the command reports that separately.
         string may = right == MemberAccess.Read ? "read" : "read and write";
         report.Write(
             () => new JsonObject { ["event"] = "in", ["id"] = handle.Id.ToString(), ["right"] = right.ToString().ToLowerInvariant() },
             () => $"you have access, and may {may}");
     }
 
-    // After a wait in vain. A device that came in at an earlier time needs no peer for that.
+    // Called after a timeout: throws unless this device already has the access. A device that joined earlier needs no peer to confirm that.
     private static async Task RequireInAsync(ObjectHandle handle, SecretKey link, Func<CommandException> nobody, CancellationToken cancel)
     {
         var opened = (await handle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel)).Find(link.KeyId);
@@ -53,8 +53,8 @@ internal static class AccessInvitationEntrance
             "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");
     }
 
-    /// <summary>Writes what the members lack and the device can give, and closes links that are over. Answers whether that came to anything.</summary>
-    /// <exception cref="HhsException">The link by which this device has come was closed before anybody had heard of that.</exception>
+    /// <summary>Writes the keys that other members lack, and revokes invitations that have run out. Returns true if the object has gained entries.</summary>
+    /// <exception cref="HhsException">The invitation that this device used was revoked before any member had received the device's entry.</exception>
     public static async Task<bool> TendAsync(HhsNode node, ObjectHandle handle, SecretKey? link)
     {
         int before = (await handle.StatusAsync()).Entries;

@@ -6,7 +6,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Options of <c>hhs share</c> for an invitation that lets people into a private object.</summary>
+/// <summary>The options of <c>hhs share</c> for an invitation that gives access to a private object.</summary>
 internal sealed class AccessInvitationOptions
 {
     private readonly Option<bool> _read = new("--read") { Description = "For a private object: the invitation gives access to read" };
@@ -20,10 +20,10 @@ internal sealed class AccessInvitationOptions
         foreach (var option in (Option[])[_read, _write, _uses, _expires, _for]) command.Options.Add(option);
     }
 
-    /// <summary>Whether a link was asked for.</summary>
+    /// <summary>Returns true if <c>--read</c> or <c>--write</c> was given.</summary>
     public bool IsAsked(ParseResult parsed) => parsed.GetValue(_read) || parsed.GetValue(_write);
 
-    /// <summary>The link that was asked for; null for none.</summary>
+    /// <summary>Returns the access invitation that the options describe, or null if they ask for none.</summary>
     public NewAccessInvitation? Of(ParseResult parsed, bool isPrivate)
     {
         var (uses, expires, name) = (parsed.GetValue(_uses), parsed.GetValue(_expires), parsed.GetValue(_for));
@@ -39,7 +39,7 @@ internal sealed class AccessInvitationOptions
         return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : Duration(expires), name));
     }
 
-    /// <summary>What to know of an invitation to a private object without a link.</summary>
+    /// <summary>The note printed with an invitation to a private object that gives no access.</summary>
     public const string ToldOfNone = "It gives no access: a guest reads nothing until you run 'hhs members OBJECT add CARD'. "
         + "With --read or --write, the invitation itself gives access.";
 
@@ -63,16 +63,16 @@ internal sealed class AccessInvitationOptions
     private const int CountMax = 10_000;
 }
 
-/// <summary>Link that is about to be opened.</summary>
+/// <summary>An access invitation that has a key, but is not yet recorded in the object.</summary>
 internal sealed class NewAccessInvitation(AccessInvitationTerms terms)
 {
-    /// <summary>Its key, which the invitation has.</summary>
+    /// <summary>Gets the secret key that the invitation contains.</summary>
     public SecretKey Key { get; } = SecretKey.Generate(SystemRandom.Instance);
 
-    /// <summary>Opens it, and keeps its time and its guest's name.</summary>
+    /// <summary>Records the invitation in the object, and stores its expiry time and the guest's name.</summary>
     public Task OpenAsync(ObjectHandle handle) => handle.OpenLinkAsync(Key, terms);
 
-    /// <summary>What a person is to know of it.</summary>
+    /// <summary>Gets the note that tells the user what the invitation allows, and how to revoke it.</summary>
     public string Told => $"It lets {Whom} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once. "
         + $"Anybody who sees it can use it. 'hhs members OBJECT close {Key.KeyId}' revokes it."
         + (terms.For is null ? "" : $" You will see that user as {terms.For}, if the name is still free.")

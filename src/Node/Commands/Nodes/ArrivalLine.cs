@@ -8,7 +8,7 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Progress of an object that is waited for: a line that is written over, in a terminal alone.</summary>
+/// <summary>Counts the transferred bytes and shows the progress of a sync, on one line that is overwritten. The line is only shown in a terminal.</summary>
 internal sealed class ArrivalLine : IDisposable
 {
     private readonly Report _report;
@@ -28,10 +28,10 @@ internal sealed class ArrivalLine : IDisposable
         _listener.Start();
     }
 
-    /// <summary>Bytes that this process has sent and received since.</summary>
+    /// <summary>Gets the number of bytes that this process has sent and received since this instance was created.</summary>
     public long Moved => Interlocked.Read(ref _received) + Interlocked.Read(ref _sent);
 
-    /// <summary>Writes the line anew, if it is time for that.</summary>
+    /// <summary>Shows the progress of an object's entries, at most twice a second.</summary>
     public async Task TellAsync(ObjectHandle handle, SyncProgress progress)
     {
         if (!_report.Terminal || _sinceTold.Elapsed < Often) return;
@@ -41,7 +41,7 @@ internal sealed class ArrivalLine : IDisposable
         Write(string.Create(CultureInfo.InvariantCulture, $"{entries} entries are here{waiting}; {Received} received"));
     }
 
-    /// <summary>The same while attachments are waited for.</summary>
+    /// <summary>Shows the progress of attachment transfers, at most twice a second.</summary>
     public void Tell(AttachmentsOwed owed)
     {
         if (!_report.Terminal || _sinceTold.Elapsed < Often || owed.IsDone) return;
@@ -56,14 +56,14 @@ internal sealed class ArrivalLine : IDisposable
         _isOpen = true;
     }
 
-    /// <summary>What follows starts on a line of its own.</summary>
+    /// <summary>Ends the progress line, so that later output starts on a new line.</summary>
     public void End()
     {
         if (_isOpen) Console.Out.WriteLine();
         _isOpen = false;
     }
 
-    /// <summary>What an object that is not in sync waits for.</summary>
+    /// <summary>Returns a phrase that explains why an object is not in sync yet.</summary>
     public string Doing(SyncProgress progress) => progress switch
     {
         { Peers: 0, Unheard: 0 } => "no peer that has it is connected any more",

@@ -6,11 +6,12 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>The wait of <c>hhs sync</c> for attachments: those that come by rule, and those that peers lack.</summary>
+/// <summary>Makes <c>hhs sync</c> wait for attachments: those that this device downloads automatically, and those that peers lack.</summary>
 internal static class AttachmentWait
 {
-    /// <summary>Waits for as long as bytes move, since a large file can take hours. Answers what is left.</summary>
-    /// <exception cref="CommandException">The connection has ended before.</exception>
+    /// <summary>Waits for the transfers, and returns those that are still pending at the end.</summary>
+    /// <remarks>The timeout only counts time without progress, because a large file can take hours.</remarks>
+    /// <exception cref="CommandException">All connections ended while transfers were pending.</exception>
     public static async Task<AttachmentsOwed> UntilDoneAsync(HhsNode node, ContentHash id, TimeSpan patience, ArrivalLine arrival, CancellationToken cancel)
     {
         var (silence, wait) = (Stopwatch.StartNew(), new PeerWait());
@@ -19,7 +20,7 @@ internal static class AttachmentWait
         {
             long asked = Stopwatch.GetTimestamp();
             var owed = await node.Kept.OwedAsync(id, wait, cancel);
-            // The keeper begins no transfer while it counts, and with thousands of attachments that takes long.
+            // Poll less often if counting is slow. The attachment manager starts no transfer while it counts, which takes long with thousands of attachments.
             pause = Often + 10 * Stopwatch.GetElapsedTime(asked);
             if (pause > PauseMax) pause = PauseMax;
             if (owed != before.Owed || arrival.Moved - before.Moved >= BytesThatCount)
@@ -36,7 +37,7 @@ internal static class AttachmentWait
         }
     }
 
-    /// <summary>Says what is left.</summary>
+    /// <summary>Prints a warning for each kind of transfer that did not complete.</summary>
     public static void Warn(AttachmentsOwed owed, Action<string> warn)
     {
         Say(Missing(owed), "did not come from any connected peer: repeat the command when the sender is online");
@@ -51,7 +52,7 @@ internal static class AttachmentWait
         }
     }
 
-    /// <summary>The same for scripts; null where nothing is left.</summary>
+    /// <summary>Returns the counts of incomplete transfers as JSON, or null if there are none.</summary>
     public static JsonObject? Json(AttachmentsOwed owed) => owed.ToFetch + owed.ToOffer + owed.Declined + owed.OnlyHere == 0 ? null
         : new()
         {
@@ -61,7 +62,8 @@ internal static class AttachmentWait
 
     private static int Missing(AttachmentsOwed owed) => owed.ToFetch - owed.WithoutRoom;
 
-    private const int BytesThatCount = 16_384;   // more than pings and questions take
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(4);   // after five, the keeper takes a peer's no as final
+    private const int BytesThatCount = 16_384;   // This is more than pings and requests use, so only real transfers count as progress.
+    // This must stay below five seconds, after which the attachment manager treats a peer's refusal as final.
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(200);
 }

@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs block</c> and <c>hhs unblock</c>: whom this node talks to.</summary>
+/// <c>hhs block</c> and <c>hhs unblock</c>: refuse a peer's connections, or accept them again.
 internal static class BlockCommands
 {
     public static Command Block() =>

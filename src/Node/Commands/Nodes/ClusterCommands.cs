@@ -4,7 +4,7 @@ using Hhs.Node.Clustering;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs cluster</c>: how the cluster stands that the running node is one of.</summary>
+/// <c>hhs cluster</c>: shows the cluster that the running node belongs to, or removes a dead node from it.
 internal static class ClusterCommands
 {
     public static Command Make()

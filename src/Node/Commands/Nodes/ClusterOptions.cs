@@ -1,6 +1,6 @@
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Options that place a node in a cluster; what is not given is the configuration's.</summary>
+/// <summary>The options that make a node a member of a cluster. The configuration supplies any value that is not given.</summary>
 internal sealed class ClusterOptions
 {
     private readonly Option<string?> _listen = new("--cluster")

@@ -9,7 +9,7 @@ using Hhs.Node.Control;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs fetch</c>: downloads attachments of any size, and saves them as files. The same command again goes on where it stopped.</summary>
+/// <c>hhs fetch</c>: downloads attachments of any size, and saves them as files. Running the command again resumes an interrupted download.
 internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? folder, CancellationToken cancel)
 {
     private readonly List<Attachment> _left = [];
@@ -46,7 +46,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
             if (fetch._left.Count == 0) return fetch.Code;
             await using var node = await KnownPeers.StartAsync(context, _ => [id], parsed.GetValue(peer)!, cancel);
             await using var control = CommandIo.Current is null ? ControlServer.Start(node, context.Settings, commands) : null;
-            await node.OpenAsync(id, cancel);   // its peers are those that are asked
+            await node.OpenAsync(id, cancel);   // Open the object, because attachments are requested from the peers that sync it.
             await fetch.DownloadAsync(node, parsed.GetValue(timeout) is { } seconds ? TimeSpan.FromSeconds(seconds) : context.Settings.Objects.FetchTimeout);
             return fetch.Code;
         });
@@ -55,7 +55,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
 
     private int Code => _broken == 0 ? ExitCode.Ok : ExitCode.Failed;
 
-    // Files that are here need no node, and no network.
+    // Selects the requested attachments, and saves those that are already in the store. That needs no node and no network.
     private async Task<ContentHash> TakeStoredAsync(CommandContext context, string target, string[] names, bool needsAll)
     {
         await using var store = await context.OpenStoredAsync();
@@ -68,7 +68,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
         await TakeWholeAsync(store.Attachments, store.Journal.Objects);
         return id;
 
-        // A preview can have the name of its picture.
+        // Prefer the real files, because a preview can have the same name as its picture.
         Attachment Meant(string name) => NamedFiles.Find(files.Any(file => file.SafeName == name) ? files : [.. kept.Select(each => each.Attachment)], name);
     }
 
@@ -88,7 +88,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
                 bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
                 wasConnected |= isConnected;
                 if (_left.Count == 0) return;
-                // The peers were dialled before. A node that runs on may still be dialling its own.
+                // This command's own node has already tried all peers, so it can fail at once. A running node may still be connecting to its peers.
                 bool isHopeless = !wasConnected && CommandIo.Current is null;
                 if (!isConnected && (isHopeless || silence.Elapsed > patience))
                     throw Stopped(ExitCode.Network, "no peer is connected", "Give a --peer KEYID@ws://HOST:PORT that has it");
@@ -118,7 +118,8 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
             {
                 await TakeAsync(store, file);
             }
-            catch (HhsException broken) when (broken.Why.Code == RejectCode.BadCiphertext)   // anybody can write a reference: the others are still saved
+            // Any writer can store a reference with a wrong key, so the other files are still saved.
+            catch (HhsException broken) when (broken.Why.Code == RejectCode.BadCiphertext)
             {
                 bar.Clear();
                 report.Warn(broken.Message);
@@ -130,7 +131,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
 
     private async Task TakeAsync(AttachmentStore store, Attachment file)
     {
-        await (await store.OpenAsync(file, cancel)).DisposeAsync();   // shows that the key opens it
+        await (await store.OpenAsync(file, cancel)).DisposeAsync();   // Opening the attachment verifies that its key decrypts it.
         var (path, isNew) = folder is null ? default : await folder.SaveAsync(store, file, bar.Of($"saving {file.SafeName}", file.Size), cancel);
         bar.Clear();
         report.Write(() =>

@@ -3,7 +3,7 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Progress of fetching your private objects: one line that is written over in a terminal, and nothing elsewhere.</summary>
+/// <summary>Shows the progress of downloading the user's private objects, on one line that is overwritten. The line is only shown in a terminal.</summary>
 internal sealed class FetchingLine(Report report)
 {
     private int _length;

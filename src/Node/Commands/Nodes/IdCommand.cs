@@ -4,7 +4,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs id</c>: shows the identity, and makes it if there is none. Needs no store, so it works beside a running node.</summary>
+/// <c>hhs id</c>: shows the identity, and creates it if there is none. Showing the keys needs no store, so it works while a node is running.
 internal static class IdCommand
 {
     private static readonly Option<bool> Card = new("--card")
@@ -30,7 +30,7 @@ internal static class IdCommand
         return command;
     }
 
-    /// <summary>Whether it is about the person, whom the store knows.</summary>
+    /// <summary>Returns true if the options ask for the card or the recovery phrase, which need the store.</summary>
     public static bool IsOnStore(ParseResult parsed) => parsed.GetValue(Card) || parsed.GetValue(Words) || NewWords.IsAsked(parsed);
 
     private static int Run(CommandContext context)

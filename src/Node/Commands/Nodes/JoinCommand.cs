@@ -14,7 +14,7 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs join</c>: fetches an object by its id or an invitation, then keeps it in sync.</summary>
+/// <c>hhs join</c>: downloads an object by its id or an invitation, then keeps it in sync.
 internal static class JoinCommand
 {
     public static Command Make(StoreCommands commands)
@@ -64,7 +64,7 @@ internal static class JoinCommand
         return command;
     }
 
-    // The object that an id or a local name stands for; null for anything else.
+    // Returns the object that an id, a local name or an id prefix refers to, or null for any other text.
     private static ContentHash? Named(CommandContext context, string asked)
     {
         if (ObjectNames.TryParse(asked, out var id)) return id;
@@ -73,7 +73,7 @@ internal static class JoinCommand
 
     private static T? FromStore<T>(CommandContext context, Func<IJournal, T?> read) => context.HasStore ? context.Read(read) : default;
 
-    // What is joined is shown in full before anything is fetched: to be compared with what the inviter sees.
+    // Prints the invitation before anything is downloaded, so that the user can compare it with what the inviter sees.
     private static void ShowInvitation(Output.Report report, ObjectInvitation invitation)
     {
         string hint = Invitations.HintOf(invitation);
@@ -96,7 +96,7 @@ internal static class JoinCommand
         var names = new ObjectNames(node.Journal);
         if (name is not null) names.RequireFree(name, withItems && new LocalNames(node.Journal).TryFind(name, out var own) ? own : id);
         bool isNew = !node.Journal.Contains(id, id);
-        // Before the first entry comes.
+        // Store the release of the TypeScript version before the first entry arrives.
         if (original is not null && isNew) StoredReplica.KeepOriginal(node.Journal, id, original.Name);
         var part = wanted.Of(node.Journal, id);
         if (withItems && part is not null) throw CommandException.BadInput("--with-items needs a full copy of the joined object");
@@ -178,7 +178,7 @@ internal static class JoinCommand
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.TimedOut)
             {
-                // A node that was running already gives up after a time of its own.
+                // A node that was already running has its own timeout, so retry until this command's timeout has passed.
                 await ThrowIfOverAsync();
             }
         }

@@ -7,27 +7,29 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Node of a command that has to hear what is new first: it dials the peers that its objects were synced with before.</summary>
+/// <summary>
+/// Starts a node for a command that needs the latest changes first. The node connects to the peers that the objects were synced with before.
+/// </summary>
 internal static class KnownPeers
 {
-    /// <summary>The option for further peers.</summary>
+    /// <summary>Returns the <c>--peer</c> option, which names additional peers.</summary>
     public static Option<string[]> Option() => Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
         "A relay, or another device of yours; repeat for more. Default: the peers that your objects were synced with");
 
-    /// <summary>Starts the node, and waits until each object has a peer, or there is nobody left to wait for.</summary>
-    /// <param name="context">The command's.</param>
-    /// <param name="objects">The objects whose peers are dialled.</param>
-    /// <param name="more">Further peers.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Starts the node, and waits until each object has a connected peer, all peers have been tried, or the timeout has passed.</summary>
+    /// <param name="context">The command's context.</param>
+    /// <param name="objects">Returns the objects whose known peers the node connects to.</param>
+    /// <param name="more">The addresses of additional peers.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public static async Task<HhsNode> StartAsync(
         CommandContext context, Func<IJournal, IReadOnlyList<ContentHash>> objects, string[] more, CancellationToken cancel)
     {
         var settings = context.Settings with { Listen = [], Peers = [.. context.Settings.Peers, .. Peers.Parse(more)] };
         IReadOnlyList<ContentHash> ids = [];
-        // A running node has its own peers.
+        // A running node already connects to its own peers, so only the additional peers are needed.
         if (CommandIo.Current is not null) settings = settings with { Peers = [.. Peers.Parse(more)], Trackers = [] };
         else if (context.HasStore) settings = WithPeersOf(context, journal => ids = objects(journal), settings);
-        // Peers and trackers are named once somebody listens to what becomes of them.
+        // Add peers and trackers only after subscribing to their failures, so that no failure is missed.
         var node = await context.StartAsync(settings with { Peers = [], Trackers = [] });
         try
         {
@@ -41,7 +43,7 @@ internal static class KnownPeers
         }
     }
 
-    /// <summary>Hands objects over to the connected peers. Answers those of which no peer has all that was written here.</summary>
+    /// <summary>Sends objects to the connected peers. Returns the objects for which no peer has confirmed all of this device's changes.</summary>
     public static async Task<IReadOnlyList<ContentHash>> HandOverAsync(HhsNode node, IReadOnlyList<ContentHash> ids)
     {
         if ((await node.PeersAsync()).Count == 0) return ids;
@@ -54,7 +56,7 @@ internal static class KnownPeers
         return untaken;
     }
 
-    // The first peer to connect need not have the objects.
+    // Connects to the peers and waits until each object has one, because the first peer to connect may not have the objects.
     private static async Task ConnectAsync(CommandContext context, HhsNode node, HhsSettings settings, IReadOnlyList<ContentHash> ids, CancellationToken cancel)
     {
         var trouble = PeerTrouble.Watch(node, context.Report.Json);
@@ -83,5 +85,6 @@ internal static class KnownPeers
     }
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan TrackedWithin = TimeSpan.FromSeconds(3);   // the peers that a tracker names are dialled after its answer
+    // This extra time is needed because the peers that a tracker names are only dialled after its response.
+    private static readonly TimeSpan TrackedWithin = TimeSpan.FromSeconds(3);
 }

@@ -7,8 +7,8 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Search on the local network for those who have invited to an object.</summary>
-/// <remarks>Where addresses are known, it begins when none has answered for a second, or all have failed.</remarks>
+/// <summary>Searches the local network for the devices that sent the invitation to an object.</summary>
+/// <remarks>If addresses are known, the search only begins when they have all failed, or no inviter is connected after a second.</remarks>
 internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, PeerTrouble trouble, bool json) : IDisposable
 {
     private readonly CancellationTokenSource _over = new();
@@ -46,5 +46,5 @@ internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, P
 
     private static readonly TimeSpan AddressesAnswerWithin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan AllAnswerWithin = TimeSpan.FromSeconds(6);   // each was asked three times by then
+    private static readonly TimeSpan AllAnswerWithin = TimeSpan.FromSeconds(6);   // By this time, the search request has been sent three times.
 }

@@ -12,7 +12,7 @@ internal static class NewPassphrase
         Description = "Set or change the passphrase of the identity's file. An empty one removes it",
     };
 
-    /// <summary>Has a command take the option, but none of the others with it.</summary>
+    /// <summary>Adds <c>--new-passphrase</c> to a command, and refuses it in combination with any of the other options.</summary>
     public static void AddTo(Command command, params Option<bool>[] others)
     {
         command.Options.Add(Asked);
@@ -27,7 +27,7 @@ internal static class NewPassphrase
     public static int Run(CommandContext context)
     {
         string file = IdentityFile.PathOf(context.Settings)!;
-        // One that is new has not been on the disk without its passphrase.
+        // Generate a missing key in memory, so that it is never on disk without its passphrase.
         var key = IdentityFile.TryLoad(file, () => context.Passphrase.Given() ?? PassphraseInput.Ask($"Current passphrase of {file}:"))
             ?? SecretKey.Generate(SystemRandom.Instance);
         string passphrase = PassphraseInput.Ask("New passphrase, empty for none:");

@@ -7,7 +7,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs id --new-words</c>: a new recovery phrase, because the old one is lost or somebody has seen it.</summary>
+/// <c>hhs id --new-words</c>: creates a new recovery phrase, because the old one is lost or somebody has seen it.
 internal sealed class NewWords
 {
     public static readonly Option<bool> Asked = new("--new-words")
@@ -56,7 +56,7 @@ internal sealed class NewWords
         var context = new CommandContext(parsed);
         if (context.Report.Json && !parsed.GetValue(Typed))
         {
-            // A script cannot type three words back: it gives the whole phrase to --typed.
+            // A script cannot answer the prompt for three words. It gets the phrase now, and passes the whole phrase to a second run with --typed.
             PersonInput.Show(context.Report, SecretKey.Generate(SystemRandom.Instance));
             Failure.Warn(Console.Error, json: true, "nothing has changed yet: give this phrase to 'hhs id --new-words --typed'");
             return ExitCode.Ok;
@@ -81,7 +81,7 @@ internal sealed class NewWords
                 Tell(outcome);
             },
         };
-        // A move makes copies, and leaves the old objects read-only.
+        // Damage is an error only with --move, because a move makes copies and leaves the old objects read-only.
         Damage.Check(_report, _node.Journal, PrivateObjects.In(_node.Journal), isAccepted: !_parsed.GetValue(Move) || _parsed.GetValue(AcceptLoss));
         var (words, move) = Choose(await change.AnnouncedAsync());
         var outcomes = await change.RunAsync(words, move, cancel);
@@ -93,7 +93,7 @@ internal sealed class NewWords
         return outcomes.Any(one => one.Problem is not null) ? ExitCode.Failed : ExitCode.Ok;
     }
 
-    // The phrase, and whether objects move.
+    // Reads or generates the new phrase, and decides whether the objects move to copies.
     private (SecretKey Words, bool Move) Choose(IReadOnlyList<PhraseChange.Announced> elsewhere)
     {
         bool move = _parsed.GetValue(Move);
@@ -120,14 +120,14 @@ internal sealed class NewWords
 
     private PhrasePlace Place => new OwnPerson(_node.Journal, _node.Identity).Phrase;
 
-    // A change would destroy the phrase that owns the objects.
+    // The error for a phrase that is still on this device. Replacing it would destroy the phrase that owns the objects.
     private static CommandException NotLost() =>
         new(ExitCode.Refused, "your recovery phrase is not lost: 'hhs id --words' shows it. If somebody has seen it, add --move");
 
     private SecretKey Read(KeyId person) => PersonInput.ReadWords(_report) is var words && words.KeyId == person ? words
         : throw CommandException.BadInput("that is another recovery phrase, so nothing has changed: type the new one");
 
-    // With the whole key: somebody with the old phrase can have changed your names for people.
+    // Asks whether to add a member to the copies. The question shows the full key, because somebody with the old phrase may have changed the names.
     private bool LetsIn(ObjectMember member, HomeObject obj)
     {
         if (_parsed.GetValue(Yes)) return true;

@@ -5,14 +5,14 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Tells a person which objects a relay has no room for.</summary>
+/// <summary>Messages about objects that a relay refuses to store because a quota is reached.</summary>
 internal static class NoRoomText
 {
-    /// <summary>A warning for the first object that a relay refuses.</summary>
+    /// <summary>Returns the warning for the first object that a relay refuses.</summary>
     public static string Warning(MeshProtocol.RelayFull full) =>
         $"the relay {full.Relay} is full and does not store all your objects: {full.Refused.Limit.Reason()}. 'hhs peers' names them";
 
-    /// <summary>Lines to stand below a peer, one for each limit.</summary>
+    /// <summary>Returns the lines that <c>hhs peers</c> prints below a relay, one for each quota that was reached.</summary>
     public static IEnumerable<string> Lines(MeshProtocol.PeerInfo peer, IJournal journal)
     {
         if (peer.NoRoomFor.Count == 0) yield break;

@@ -5,7 +5,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs offer</c>: to whom this node offers an object.</summary>
+/// <c>hhs offer</c>: shows or sets an object's allow list, which names the peers that may download it.
 internal static class OfferCommand
 {
     public static Command Make()
@@ -53,7 +53,7 @@ internal static class OfferCommand
         return to.Length == 0 ? null : new Audience.Keys([.. to.Select(Keys.ParseId)]);
     }
 
-    // An object that is no capability object is refused by the question. A capability can still be defined.
+    // The query fails if the object is not a permissions object. An unknown permission only causes a warning, because it can be defined later.
     private static async Task CheckAsync(HhsNode node, Audience.Holders holders, Report report)
     {
         var (caps, capability) = holders;

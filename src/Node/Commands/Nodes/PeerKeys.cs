@@ -4,15 +4,15 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Keys that commands take for those of peers.</summary>
+/// <summary>Validates keys that the user gives to a command as the keys of peers.</summary>
 internal static class PeerKeys
 {
-    /// <summary>Refuses the key of a person, as <c>hhs members</c> shows it: no peer ever connects with that.</summary>
+    /// <summary>Throws if a key belongs to a user, as <c>hhs members</c> shows it. Peers connect with device keys, never with a user's key.</summary>
     public static async Task RequireNoPersonAsync(HhsNode node, IReadOnlyCollection<KeyId> keys)
     {
         foreach (var id in PrivateObjects.In(node.Journal))
         {
-            // Also the cards of people who were removed: those are the ones that get blocked.
+            // Include the cards of removed users, because those are the users that get blocked.
             var cards = (await PrivateLog.ReadAsync(await node.OpenAsync(id))).Cards;
             if (cards.GroupBy(card => card.Person.KeyId).FirstOrDefault(of => keys.Contains(of.Key)) is not { } person) continue;
             throw CommandException.BadInput(

@@ -6,7 +6,7 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Options of <c>hhs join</c> and <c>hhs sync</c>: which peers are asked, and for how long.</summary>
+/// <summary>The options of <c>hhs join</c> and <c>hhs sync</c> that choose the peers and the timeout.</summary>
 internal sealed class PeerOptions
 {
     private readonly Option<string[]> _peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
@@ -24,11 +24,11 @@ internal sealed class PeerOptions
         _tls = new(command, listens: false);
     }
 
-    /// <summary>The settings of the command's node, and the keys that it looks for on the local network.</summary>
+    /// <summary>Returns the settings for the command's node, and the keys of the peers to search for on the local network.</summary>
     /// <param name="parsed">The command line.</param>
-    /// <param name="settings">Those of the configuration.</param>
-    /// <param name="invitation">An invitation that was typed.</param>
-    /// <param name="kept">Reads from whom the object came. They are asked where nobody is named.</param>
+    /// <param name="settings">The settings from the configuration.</param>
+    /// <param name="invitation">The invitation that the user gave, or null.</param>
+    /// <param name="kept">Returns the stored peers from which the object came. They are used if no invitation, peer or tracker is given.</param>
     public (HhsSettings Settings, KeyId[] Inviters) Read(ParseResult parsed, HhsSettings settings, ObjectInvitation? invitation, Func<ObjectInvitation?> kept)
     {
         settings = _tls.ApplyTo(settings, parsed) with

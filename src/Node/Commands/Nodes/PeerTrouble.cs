@@ -12,7 +12,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Reasons why peers that were named cannot be talked to: each is told once, on standard error.</summary>
+/// <summary>Collects a node's failures with peers, relays and trackers, and prints each new failure once on standard error.</summary>
 internal sealed class PeerTrouble
 {
     private readonly ConcurrentDictionary<PeerAddress, MeshProtocol.PeerFailed> _last = [];
@@ -25,15 +25,16 @@ internal sealed class PeerTrouble
 
     private readonly Dictionary<PeerAddress, string?> _doors = [];
 
-    /// <summary>How many peers and trackers it remembers.</summary>
+    /// <summary>Gets the number of peers and trackers that are remembered.</summary>
     public int Remembered => _heardOf.Count;
 
-    /// <summary>What a person can do about it that nobody on the local network answers; null where nobody is looked for there.</summary>
+    /// <summary>Gets or sets the advice to show if local discovery finds no inviter. Null if no search is running, or an inviter was found.</summary>
     public string? Near { get; set; }
 
-    /// <param name="node">Whose troubles.</param>
-    /// <param name="json">Whether scripts read them.</param>
-    /// <param name="ofNeighbours">Whether also those with peers who were heard on the local network, and may have gone since.</param>
+    /// <summary>Subscribes to the failure events of a node, and returns the instance that collects them.</summary>
+    /// <param name="node">The node to watch.</param>
+    /// <param name="json">True to print the warnings as JSON.</param>
+    /// <param name="ofNeighbours">True to also report peers that local discovery found, which may simply have left the network since.</param>
     public static PeerTrouble Watch(HhsNode node, bool json, bool ofNeighbours = false)
     {
         var trouble = new PeerTrouble();
@@ -54,30 +55,33 @@ internal sealed class PeerTrouble
         return trouble;
     }
 
-    /// <summary>Why none of these peers can ever be right: each has proved another key than the one named. Null while there is hope.</summary>
+    /// <summary>
+    /// Returns an error if every one of these peers has authenticated with another key than expected, so that retrying is useless. Otherwise returns null.
+    /// </summary>
     public string? Hopeless(IReadOnlyList<PeerAddress> peers)
     {
         var failures = peers.Select(p => _last.GetValueOrDefault(p)).ToList();
         return failures.Count > 0 && failures.All(f => f is not null && IsWrongKey(f)) ? Text(failures[0]!) : null;
     }
 
-    /// <summary>Why what peers send cannot be stored; null where it can.</summary>
+    /// <summary>Gets the reason why the store has failed, so that received entries cannot be stored. Null if the store has not failed.</summary>
     public string? Store { get; private set; }
 
-    /// <summary>Whether a peer proved who it is, and said that it has not what it was asked for.</summary>
+    /// <summary>Gets whether an authenticated peer has responded that it does not have the requested object.</summary>
     public bool Declined { get; private set; }
 
-    /// <summary>What a relay has said that had no room for the object; null if none has.</summary>
+    /// <summary>Returns the refusal of a relay that had no capacity for the object, or null if no relay has refused it.</summary>
     public MeshProtocol.RelayFull? NoRoomFor(ContentHash id) => _noRoom.GetValueOrDefault(id);
 
-    /// <summary>Whether each of these peers has failed at least once, and each of these trackers has answered or failed.</summary>
+    /// <summary>Returns true if each of these peers has failed at least once, and each of these trackers has responded or failed.</summary>
     public bool IsHeardOf(IEnumerable<PeerAddress> peers, IEnumerable<TrackerAddress> trackers) =>
         peers.Cast<object>().Concat(trackers).All(_heardOf.ContainsKey);
 
-    /// <summary>The last failure of any peer or tracker, for a person; null if there was none.</summary>
+    /// <summary>Gets the message of a recorded failure of any peer, tracker or local search, or null if there was none.</summary>
     public string? Any => _last.Values.Select(Text).Concat(_trackers.Values).FirstOrDefault() ?? Near;
 
-    // Trackers name strangers for as long as a node runs. Of whom it has forgotten, it tells the reason once more.
+    // Records that a peer or tracker has responded or failed. Trackers keep naming new peers, so the record is cleared at a limit.
+    // A failure may then be printed again.
     private void HeardOf(object whom)
     {
         if (_heardOf.Count >= RememberedMax)
@@ -93,7 +97,7 @@ internal sealed class PeerTrouble
         HeardOf(failed.Address);
         if (failed is { Why.Code: RejectCode.Declined, IsRefusedHere: false })
         {
-            Declined = true;   // it can have it later, and is asked again
+            Declined = true;   // This is not reported as a failure, because the peer may get the object later and is asked again.
             return;
         }
         bool news = !_last.TryGetValue(failed.Address, out var before) || before.Detail != failed.Detail;
@@ -141,7 +145,7 @@ internal sealed class PeerTrouble
             : $"peer {failed.Address}: {Report.Visible(failed.Detail)}";
     }
 
-    /// <summary>More than anybody names on a command line.</summary>
+    /// <summary>The most peers and trackers to remember. This is more than anybody names on a command line.</summary>
     internal const int RememberedMax = 1024;
 
     private sealed class Listener : ReceiveActor

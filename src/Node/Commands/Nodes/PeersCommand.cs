@@ -7,7 +7,7 @@ using Hhs.Protocols;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs peers</c>: whom the running node is connected to.</summary>
+/// <c>hhs peers</c>: lists the peers that are connected to the running node.
 internal static class PeersCommand
 {
     public static Command Make()

@@ -7,7 +7,7 @@ using Hhs.Node.Playground;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs playground</c>: the page with peers to play with, and a node in memory by which others can join in, until Ctrl-C.</summary>
+/// <c>hhs playground</c>: serves a demo page with several peers until Ctrl-C, and runs an in-memory node through which other peers can join.
 internal static class PlaygroundCommand
 {
     public static Command Make()
@@ -34,7 +34,7 @@ internal static class PlaygroundCommand
         return ExitCode.Ok;
     }
 
-    // It takes what the pages bring, and forgets it at the end.
+    // The node is a relay without a data folder: it accepts any object from the pages, and loses all data when it stops.
     private static HhsSettings SettingsFor(PlaygroundSite site) => new()
     {
         Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [.. site.Origins] }, Relay = new() { Enabled = true },

@@ -6,7 +6,7 @@ using Hhs.Node.Health;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs relay</c>: hosts whatever object it is asked for, within quotas, until Ctrl-C.</summary>
+/// <c>hhs relay</c>: stores and serves the objects of its peers, within quotas, until Ctrl-C.
 internal static class RelayCommand
 {
     public static Command Make(StoreCommands commands)
@@ -74,7 +74,7 @@ internal static class RelayCommand
         return command;
     }
 
-    /// <summary>For whom a relay hosts, in words for a person.</summary>
+    /// <summary>Returns a phrase that says which peers may store objects on a relay.</summary>
     public static string Describe(RelaySettings relay)
     {
         if (relay.Allow.Count == 0) return "everyone (keys cost nothing: --allow keeps strangers from filling the disk)";

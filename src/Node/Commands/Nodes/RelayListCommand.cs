@@ -6,7 +6,7 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs relay list</c>: how much each key has on a relay, and which keys it had no room for.</summary>
+/// <c>hhs relay list</c>: shows how much each key stores on a relay, and which keys were refused because of a quota.
 internal static class RelayListCommand
 {
     private const string Name = "list";

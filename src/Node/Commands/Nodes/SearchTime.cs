@@ -6,17 +6,17 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>The time in which peers are to give an object, and the reason when none does.</summary>
+/// <summary>The timeout for getting an object from peers, and the error to report when it passes.</summary>
 /// <remarks>
-/// It starts when one is connected, or all who were named have failed: while they are still dialled, nobody can say that they are not there or have not
-/// got it, however slow the machine or the way to them.
+/// The time starts when a peer is connected, all named peers have failed, or dialling has timed out.
+/// So a slow machine or network does not make a peer that is still being dialled count as unreachable or as lacking the object.
 /// </remarks>
 internal sealed class SearchTime(HhsNode node, HhsSettings settings, PeerTrouble trouble)
 {
     private readonly Stopwatch _dialling = Stopwatch.StartNew();
     private readonly Stopwatch _searching = new();
 
-    /// <summary>Whether any peer has been connected.</summary>
+    /// <summary>Gets whether any peer has been connected so far.</summary>
     public bool WasConnected { get; private set; }
 
     public async Task<bool> IsOverAsync()
@@ -42,7 +42,7 @@ internal sealed class SearchTime(HhsNode node, HhsSettings settings, PeerTrouble
         return new(ExitCode.Network, $"no peer could be reached within {settings.Objects.FetchTimeout.TotalSeconds:0} s{reason}");
     }
 
-    /// <summary>How long it can take in all.</summary>
+    /// <summary>Returns the longest possible wait: the timeouts for dialling, the handshake and the download together.</summary>
     public static TimeSpan Longest(HhsSettings settings) => LongestDial(settings) + settings.Objects.FetchTimeout;
 
     private static TimeSpan LongestDial(HhsSettings settings) => settings.Transport.DialTimeout + settings.Mesh.HandshakeTimeout;

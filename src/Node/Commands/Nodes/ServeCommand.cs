@@ -12,7 +12,7 @@ using Hhs.Sql;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs serve</c>: all objects of the store, to whoever knows their ids, until Ctrl-C.</summary>
+/// <c>hhs serve</c>: syncs the objects of the store with peers that know their ids, until Ctrl-C.
 internal static class ServeCommand
 {
     public static Command Make(StoreCommands commands)
@@ -61,14 +61,15 @@ internal static class ServeCommand
         return command;
     }
 
-    /// <summary>Runs a node until it is told to stop.</summary>
+    /// <summary>Runs a node until the command is cancelled. Fails if the node stops by itself or is removed from its cluster.</summary>
     public static async Task<int> RunAsync(CommandContext context, HhsSettings settings, StoreCommands commands, IPEndPoint? healthAt, CancellationToken cancel)
     {
-        // Counts from the first event on, so it listens before there is a node.
+        // Start collecting metrics before the node starts, so that the first events are counted too.
         using var metrics = healthAt is null ? null : new MetricsText();
         using var exporter = Exporter.Start();
         await using var node = await StartAsync(context, settings);
-        if (context.IsInCluster) node.AbandonCalls();   // commands have had their time when the control socket is closed
+        // Do not wait for running calls at shutdown, because commands have already had time to finish when the control socket closes.
+        if (context.IsInCluster) node.AbandonCalls();
         node.Keeper.FetchAll();
         await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, context.Report.Warn);
         await using var control = ControlServer.Start(node, settings, commands, context.Report.Warn);
@@ -106,7 +107,9 @@ internal static class ServeCommand
         }
     }
 
-    // Its objects are others' now. What it waits for, a database that it cannot reach above all, nobody needs: whoever runs it wants to start it again.
+    // Fails the command after the node was removed from its cluster or has stopped by itself.
+    // Other nodes own its objects now, and the operator wants to restart it.
+    // So the process exits by force if the shutdown hangs, for example on an unreachable database.
     private static async Task PutOutAsync(CommandContext context, HhsNode node)
     {
         var why = Membership.WhyItStopped(node) is { } misfit ? CommandException.BadInput(misfit) : Downed();
@@ -136,7 +139,7 @@ internal static class ServeCommand
     private static IEnumerable<string> Addresses(HhsNode node) =>
         node.Addresses.Select(address => address.ToString().TrimEnd('/')).Concat(node.Doors.Select(door => $"{door}"));
 
-    /// <summary>Shows how the node stands until it is told to stop, which is how serving ends.</summary>
+    /// <summary>Shows the node's status line until the command is cancelled or the node stops.</summary>
     public static Task WatchAsync(Report report, HhsNode node, CancellationToken cancel) => WatchAsync(report, node, cancel, isInCluster: false);
 
     private static async Task WatchAsync(Report report, HhsNode node, CancellationToken cancel, bool isInCluster)
@@ -148,18 +151,20 @@ internal static class ServeCommand
             while (true)
             {
                 bool isShown = await TryShowAsync(line, node, isInCluster, cancel);
-                // What other nodes of a cluster do is not heard here.
+                // In a cluster the status is polled, because changes on other nodes raise no signal in this process.
                 if (isShown && !isInCluster) await Task.WhenAny(changes.WaitAsync(cancel), node.System.WhenTerminated);
                 await Task.Delay(isInCluster ? SeldomLook : OftenLook, cancel);
             }
         }
-        catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException)   // it was told to stop, or has ended by itself
+        // The command was cancelled, or the node has stopped by itself.
+        catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException)
         {
             line.End();
         }
     }
 
-    // A status line is not worth the node. The log says that the store is away, and the line waits for it.
+    // Updates the status line, and returns false if the status cannot be read.
+    // That must not stop the node: the log reports the store's outage, and the caller retries.
     private static async Task<bool> TryShowAsync(StatusLine line, HhsNode node, bool isInCluster, CancellationToken cancel)
     {
         try
@@ -178,5 +183,5 @@ internal static class ServeCommand
 
     private static readonly TimeSpan OftenLook = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PatienceWithTheEnd = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan SeldomLook = TimeSpan.FromSeconds(5);   // all nodes ask one database
+    private static readonly TimeSpan SeldomLook = TimeSpan.FromSeconds(5);   // Poll rarely in a cluster, because all nodes query the same database.
 }

@@ -9,7 +9,7 @@ using QRCoder;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs share OBJECT</c>: an invitation to hand over, as a link, a QR code or words.</summary>
+/// <c>hhs share OBJECT</c>: prints an invitation as a link, a QR code or words.
 internal static class ShareCommand
 {
     public static Command Make()
@@ -41,7 +41,7 @@ internal static class ShareCommand
                 throw new CommandException(ExitCode.Refused,
                     "this is a partial copy, and peers cannot download it from this node: give the --peer KEYID@ws://HOST:PORT that it came from");
             }
-            // A key is enough on one network, unless a node runs here that says nothing there.
+            // On a local network, a key without an address is enough. The exception is a running node that has local discovery turned off.
             bool isNear = !LanSwitch.IsOff && (CommandIo.Current is null || context.Settings.Lan);
             if (peers.Count + trackers.Count == 0 && !isNear)
                 throw CommandException.BadInput("the invitation would have no address: first start 'hhs serve --listen ws://HOST:PORT' in another terminal, "
@@ -59,10 +59,11 @@ internal static class ShareCommand
         return command;
     }
 
-    // It talks to those alone whom the invitation names.
+    // Returns settings without any connections, so that the node only contacts the peers that the invitation names.
     private static HhsSettings Unconnected(HhsSettings settings) => settings with { Listen = [], Peers = [], Trackers = [], Lan = false };
 
-    // A node that is not running says where it would listen; a port that is chosen at the start nobody knows yet.
+    // Returns this node's addresses. If the node is not listening, the configured addresses are used, except those with port 0, which is
+    // only chosen at the start.
     private static IReadOnlyList<PeerAddress> Own(HhsNode node, CommandContext context)
     {
         var listening = node.Listening.Count > 0 ? node.Listening : context.Settings.Listen;
@@ -79,7 +80,7 @@ internal static class ShareCommand
         report.Write(
             () => new JsonObject { ["invitation"] = link, ["words"] = asWords ? string.Join(' ', words) : null, ["begins"] = hint, ["sent"] = isSent },
             () => string.Join('\n', [link, .. asWords ? words.Chunk(WordsInLine).Select(line => string.Join(' ', line)) : []]));
-        // A terminal shows both streams, and a pipe gets the invitation alone.
+        // Hints go to standard error, so that a terminal shows them and a pipe receives only the invitation.
         if (!report.Json) Report.Try(() => Console.Error.WriteLine(string.Join('\n', Hints())));
 
         IEnumerable<string> Hints()

@@ -10,7 +10,7 @@ using Hhs.Node.Control;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs sync</c>: <c>hhs join --until-synced</c> for the objects that are here. One that fails does not stop the others.</summary>
+/// <c>hhs sync</c>: does the same as <c>hhs join --until-synced</c> for the stored objects. If one object fails, the others are still synced.
 internal static class SyncCommand
 {
     public static Command Make(StoreCommands commands)
@@ -52,7 +52,7 @@ internal static class SyncCommand
                 {
                     var handle = await run.Node.OpenAsync(one.Id, cancel);
                     await run.UntilSyncedAsync(handle, run.NewTime(), link: null, isNew: false, one.Name, cancel);
-                    // Only now: a peer that lacks the object would fail each later sync.
+                    // Remember the peers only after a success, because a peer that lacks the object would make every later sync fail.
                     JoinCommand.KeepInviters(run.Node, handle, one.Settings, one.Inviters.Length > 0 ? one.Inviters[0] : null);
                 }
                 catch (Exception failure) when (failure is CommandException or HhsException)
@@ -77,5 +77,5 @@ internal static class SyncCommand
 
     private static string NamesOf(IEnumerable<Target> targets) => string.Join(", ", targets.Select(one => one.Name).Order(StringComparer.Ordinal));
 
-    private const int TogetherMax = 64;   // each may wait for the whole timeout
+    private const int TogetherMax = 64;   // Objects sync in parallel, because each of them may wait for the whole timeout.
 }

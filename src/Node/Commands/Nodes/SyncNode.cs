@@ -10,17 +10,20 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>The node of <c>hhs join</c> and <c>hhs sync</c>: dials its peers, waits until an object is synced, and says so.</summary>
+/// <summary>
+/// The node that <c>hhs join</c> and <c>hhs sync</c> use: it connects to the peers, waits until an object is synced, and prints the result.
+/// </summary>
 internal sealed class SyncNode(CommandContext context, HhsSettings settings, HhsNode node, PeerTrouble trouble, ArrivalLine arrival)
 {
     public HhsNode Node => node;
 
-    /// <summary>Runs a node for some work, or borrows the one that runs. It looks for the inviters of an object on the local network, too.</summary>
+    /// <summary>Starts a node, or borrows the running one, and runs some work on it. Also searches the local network for the object's inviters.</summary>
     public static async Task RunAsync(
         CommandContext context, HhsSettings settings, StoreCommands commands, ContentHash id, KeyId[] inviters, Func<SyncNode, Task> work)
     {
-        using var arrival = new ArrivalLine(context.Report);   // counts from the first byte on
-        // Peers and trackers are named once somebody listens to what becomes of them.
+        using var arrival = new ArrivalLine(context.Report);   // Create this before the node, so that it counts the first bytes too.
+        // The node gets the longest timeout, because the command applies its own.
+        // Peers and trackers are added after subscribing to their failures, so that none is missed.
         var patient = settings.Objects with { FetchTimeout = SearchTime.Longest(settings) };
         await using var node = await context.StartAsync(settings with { Peers = [], Trackers = [], Objects = patient });
         await using var control = CommandIo.Current is null ? ControlServer.Start(node, settings, commands) : null;
@@ -34,7 +37,9 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
 
     public SearchTime NewTime() => new(node, settings, trouble);
 
-    /// <summary>Waits for an object and its attachments. With a name, all that it prints says which object is meant.</summary>
+    /// <summary>
+    /// Waits until an object and its attachments are synced, and prints the result. If a name is given, the result and the warnings include it.
+    /// </summary>
     public async Task UntilSyncedAsync(ObjectHandle handle, SearchTime time, SecretKey? link, bool isNew, string? name, CancellationToken cancel)
     {
         var id = handle.Id;
@@ -44,7 +49,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         try
         {
             (status, isTaken) = await SyncAsync(handle, time, cancel);
-            // What a node that runs on writes by itself a little later.
+            // Do the membership upkeep now and sync its entries, because this node exits before it would do so by itself.
             if (status.IsPrivate && await AccessInvitationEntrance.TendAsync(node, handle, link))
                 (status, isTaken) = await SyncAsync(handle, time, cancel);
             owed = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, arrival, cancel);
@@ -56,10 +61,11 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         AttachmentWait.Warn(owed, Warn);
         bool isSynced = isTaken && owed.ToOffer == 0;
         await node.HandOverAsync([]);
-        if (isNew) await node.WhenIntroducedAsync(cancel);   // the inviter may be off when this device is next on
+        // Wait to learn the inviter's other peers, because the inviter may be offline when this device next connects.
+        if (isNew) await node.WhenIntroducedAsync(cancel);
         var ended = await EndedAccess.OfAsync(node.Keeper.Home, status);
         string verdict = $"{(isSynced ? "synced" : "received")} {name}".TrimEnd();
-        arrival.End();   // another object may have written there
+        arrival.End();   // End the progress line again, because the sync of another object may have written to it.
         context.Report.Write(() =>
         {
             var json = new JsonObject
@@ -83,8 +89,8 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         string NameHere() => new ObjectNames(node.Journal).All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}";
     }
 
-    // Other peers may connect and write at any time: what is waited for is all that those who are connected have announced, and that one of
-    // them has what was written here.
+    // Waits until this node has all entries that the connected peers have announced, and one peer has this node's changes.
+    // A stronger goal is impossible, because other peers may connect and write at any time.
     private async Task<(ObjectProtocol.Status Status, bool IsTaken)> SyncAsync(ObjectHandle handle, SearchTime time, CancellationToken cancel)
     {
         var (last, isShared, isOver) = (default(SyncProgress), false, false);
@@ -110,7 +116,8 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         }
     }
 
-    // A peer with another version of the original has left the object, and is connected for others.
+    // Returns the note about a peer that stopped syncing the object because it follows another release of the TypeScript version, or null.
+    // Such a peer stays connected for other objects.
     private async Task<string?> MisfitAsync(ContentHash id)
     {
         string begins = $"object {id.Short} is not synced with it";

@@ -2,7 +2,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Certificates of <c>wss://</c> as options of a command; what is not given is the configuration's.</summary>
+/// <summary>The options for the TLS certificates of <c>wss://</c>. The configuration supplies any value that is not given.</summary>
 internal sealed class TlsOptions
 {
     private readonly Option<string?> _certificate = Options.Path("--tls-cert", "FILE",
@@ -27,7 +27,8 @@ internal sealed class TlsOptions
             Tls = new()
             {
                 Certificate = certificate ?? settings.Tls.Certificate,
-                Key = key ?? (certificate is null ? settings.Tls.Key : null),   // not that of another certificate
+                // The configured key belongs to the configured certificate, so it is not used with --tls-cert.
+                Key = key ?? (certificate is null ? settings.Tls.Key : null),
                 Ca = parsed.GetValue(_ca) ?? settings.Tls.Ca,
             },
         };

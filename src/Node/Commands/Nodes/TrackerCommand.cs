@@ -12,7 +12,7 @@ using Hhs.Protocols.Handshake;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary><c>hhs tracker</c>: tells peers of an object where others are, until Ctrl-C. It has no store, and no objects.</summary>
+/// <c>hhs tracker</c>: runs a server that gives the peers of an object each other's addresses, until Ctrl-C. It has no store and no objects.
 internal static class TrackerCommand
 {
     public static Command Make()

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs enroll</c>, <c>define</c>, <c>abolish</c>, <c>grant</c>, <c>revoke</c> and <c>advance</c>: who may do what.</summary>
+/// <summary>The commands that manage permissions: <c>hhs enroll</c>, <c>define</c>, <c>abolish</c>, <c>grant</c>, <c>revoke</c> and <c>advance</c>.</summary>
 internal static class CapsCommands
 {
     public static Command Enroll()
@@ -77,7 +77,7 @@ internal static class CapsCommands
         return (granted, $"granted {cap}: {who}");
     }
 
-    // Where nothing is held the entry still wins over a grant that is on its way.
+    // The revocation is written even if the user does not hold the permission, because it also wins over a concurrent grant that has not arrived yet.
     private static async Task<(ContentHash?, string)> RevokeAsync(ParseResult parsed, StoredObjects store, CapabilitiesHandle caps, KeyId who, string cap)
     {
         bool wasHeld = await caps.HasAsync(who, cap);

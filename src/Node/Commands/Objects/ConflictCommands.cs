@@ -9,7 +9,7 @@ using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs conflicts</c> and <c>hhs resolve</c>.</summary>
+/// <c>hhs conflicts</c> and <c>hhs resolve</c>: list the conflicts between concurrent changes, and choose the value to keep.
 internal static class ConflictCommands
 {
     public static Command Conflicts()
@@ -84,7 +84,8 @@ internal static class ConflictCommands
             var then = (await handle.ConflictsAsync(shown)).FirstOrDefault(conflict => Subject(conflict) == Subject(now));
             return then is not null && !then.Candidates.Select(each => each.Entry).SequenceEqual(now.Candidates.Select(each => each.Entry));
         }
-        catch (HhsException)   // that version is gone: a part has moved on, or the object was fetched anew
+        // The listed version no longer exists, because a partial copy has moved to a newer snapshot or the object was downloaded again.
+        catch (HhsException)
         {
             return true;
         }
@@ -109,7 +110,7 @@ internal static class ConflictCommands
         return ExitCode.Ok;
     }
 
-    // The subject is the name of the object in the space, then the subject within that object.
+    // Returns the conflicts of all objects in a space. Each subject is prefixed with its object's name in the space.
     private static async Task<IReadOnlyList<Conflict>> OfSpaceAsync(ObjectHandle space)
     {
         var all = await space.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts());
@@ -128,7 +129,7 @@ internal static class ConflictCommands
         }
     }
 
-    // Of a nested object: the ids on the way to it, then what it is there.
+    // Returns the subject of a conflict. For a nested object, the ids on the path to that object come first, separated by slashes.
     private static string Subject(Conflict conflict) =>
         string.Join('/', conflict.Path.Select(id => id.ToString()).Append(conflict.Subject).Where(part => part.Length > 0));
 

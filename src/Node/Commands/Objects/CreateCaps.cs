@@ -3,7 +3,7 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs create caps NAME</c>.</summary>
+/// <c>hhs create caps NAME</c>: creates a permissions object.
 internal static class CreateCaps
 {
     public static Command Make()

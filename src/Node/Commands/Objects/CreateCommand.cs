@@ -28,7 +28,7 @@ internal static class CreateCommand
         return create;
     }
 
-    // A type without options of its own.
+    // Builds the subcommand for a type that has no options of its own.
     private static Command Plain(TypeDescription type)
     {
         var initial = new InitialOptions();

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs create record NAME</c>.</summary>
+/// <c>hhs create record NAME</c>: creates a record, optionally with a schema and initial fields.
 internal static class CreateRecord
 {
     public static Command Make(TypeDescription type)
@@ -28,7 +28,7 @@ internal static class CreateRecord
         });
     }
 
-    // What was typed is a text, where the schema asks for a number, too.
+    // Parses initial values as JSON where the schema requires another type than a string, because arguments are always text.
     private static Literal.Map AsAsked(Literal.Map values, Dictionary<string, FieldRule>? schema)
     {
         foreach (var (name, value) in values.Entries.ToArray())

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs create set NAME</c>.</summary>
+/// <c>hhs create set NAME</c>: creates a set.
 internal static class CreateSet
 {
     public static Command Make()

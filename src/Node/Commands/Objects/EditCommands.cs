@@ -12,10 +12,10 @@ using Hhs.Node.Commands.Files;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs do</c>, <c>set</c>, <c>clear</c>, <c>delete</c> and <c>move</c>.</summary>
+/// <summary>The commands that edit an object's contents: <c>hhs do</c>, <c>set</c>, <c>clear</c>, <c>delete</c> and <c>move</c>.</summary>
 internal static class EditCommands
 {
-    /// <summary>Any operation that an object's type describes in words, for types without commands of their own.</summary>
+    /// <summary>Builds <c>hhs do</c>, which applies any operation in a type's description. It serves types that have no commands of their own.</summary>
     public static Command Do()
     {
         var operation = new Argument<string[]>("OPERATION")
@@ -71,7 +71,7 @@ internal static class EditCommands
         });
     }
 
-    // The place is checked first: adding a file can take a minute.
+    // Validates the target field, and returns a function that writes the attachment to it. Validation comes first, because adding a file can take a minute.
     private static async Task<Func<Literal[], Task<(ContentHash?, string)>>> FileWriterAsync(ObjectHandle handle, string[] place)
     {
         switch (handle.TypeId, place)
@@ -99,7 +99,7 @@ internal static class EditCommands
         }
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && json is null && Values.IsJson(text))
         {
-            // A schema may ask for a number.
+            // Retry with the value parsed as JSON, because the schema may require a number.
             return (await fields.SetAsync(record, name, Values.Parse(text, asJson: true)), $"set {name}: {text}");
         }
     }
@@ -144,7 +144,7 @@ internal static class EditCommands
         return string.Join(", ", all.Skip(first).Take(Math.Min(count, ItemsNamed)).Select(Values.Excerpt)) + (count > ItemsNamed ? ", ..." : "");
     }
 
-    // One version for reading and writing: a change that comes in between would shift the indices.
+    // Pins the handle to one version for both reading and writing, because a change that arrives in between would shift the indices.
     private static async Task<ObjectHandle> SeenAsync(ObjectHandle handle, string[] at) =>
         handle.At(ObjectCommand.Version(at) ?? (await handle.StatusAsync()).Frontier);
 
@@ -171,11 +171,11 @@ internal static class EditCommands
     public static Command Clear() => ObjectCommand.Writing(new Command("clear", "Remove the value of a register"), async (_, _, handle) =>
         handle.TypeId == RegisterType.Id ? (await new RegisterHandle(handle).ClearAsync(), "cleared") : throw Kinds.Wrong(handle, "clear", "register"));
 
-    /// <summary>Reads an index; -1, where it may be, is the end.</summary>
+    /// <summary>Returns a parser for an index. If <paramref name="least"/> is negative, -1 is accepted and means the end.</summary>
     public static Func<ArgumentResult, int> IndexParser(string name, int least) =>
         Numbers.Parser(name, least < 0 ? "0, 3 or -1 for the end" : "0 or 3", least, int.MaxValue);
 
-    /// <summary>The index that was meant.</summary>
+    /// <summary>Resolves -1 to the end of a text or list, and throws if the index is out of range.</summary>
     public static int Index(int at, int length)
     {
         if (at == -1) return length;

@@ -12,7 +12,7 @@ using Hhs.Node.Commands.Files;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs add</c> and <c>hhs remove</c>.</summary>
+/// <c>hhs add</c> and <c>hhs remove</c>: write or remove elements of a set, records of a log, or fields of a record.
 internal static class ElementCommands
 {
     public static Command Add() => Make(
@@ -44,14 +44,15 @@ internal static class ElementCommands
     private static ContentHash NestedId(Literal element) =>
         element is Literal.String text && ContentHash.TryParse(text.Value, out var id) ? id : throw ObjectNames.BadId(element.ToString());
 
-    // An element of a nested set is a set: the text is its seed, the entry its id.
+    // Returns the operation that adds a set to a set of sets. The text is the new set's seed, and the entry's hash becomes its id.
     private static SetMessages.Add NestedSet(Literal element)
     {
         string seed = element is Literal.String text ? text.Value : element.ToString();
         return new(SetPayloads.Create(new SetOptions { Seed = seed }));
     }
 
-    // The field is the seed of the object that it holds, the entry the object's id. A name can have '=', a type cannot.
+    // Parses FIELD=TYPE into the operation that adds a nested object. The field name is the seed, and the entry's hash becomes the id.
+    // The text is split at the last '=', because only a field name can contain one.
     private static RecordMessages.Add Nested(Literal element, Target target)
     {
         if (element is not Literal.String { Value: var text } || text.LastIndexOf('=') is not (> 0 and var at))
@@ -64,7 +65,7 @@ internal static class ElementCommands
         throw CommandException.BadInput($"'{Values.Excerpt(text)}': no object of type '{Values.Excerpt(kind)}' can be in a field; types are {Kinds.Nestable}");
     }
 
-    // Many writes are under way at once, each told when it is durable.
+    // Builds the add or remove command. Many writes are in flight at once, and each is printed when it is durable.
     private static Command Make(
         string name, string description, string verb, Func<ObjectHandle, Target, Func<Literal, IObjectCommand>> operations, FileOption? files)
     {
@@ -110,7 +111,7 @@ internal static class ElementCommands
         return command;
     }
 
-    // Nobody types a reference, and plain output does not show it.
+    // Looks up attachment references in a set by name or id. Users cannot type a reference, because the plain output does not show it.
     private static async Task<Literal[]> ReferencesAsync(ObjectHandle set, string[] names)
     {
         if (names.Length == 0) return [];
@@ -119,16 +120,17 @@ internal static class ElementCommands
         return [.. names.Select(name => NamedFiles.Find(files, name).ToLiteral())];
     }
 
-    // Where elements are written to, and how.
+    // Describes the object that receives the elements, and the options for writing them.
     private sealed record Target(bool Nested, bool Barrier, NamedFields? Fields, bool IsJson);
 
-    // A class, since .NET has channels of these compiled already.
+    // A write in flight. It is a class, because .NET ships precompiled code for channels of reference types.
     private sealed record Begun(Literal Element, Task<ContentHash> Done);
 
-    // One run. When it is stopped, by Ctrl-C or by a write that fails, what has begun is let end: so it can say what is stored.
+    // Writes all elements of one command. After Ctrl-C or a failed write, it waits for the writes in flight, so that it can report which elements are stored.
     private sealed class Run(Report report, string verb, RepeatableWrites writes, Func<Literal, IObjectCommand> operation)
     {
-        private readonly Channel<Begun?> _underWay = Channel.CreateBounded<Begun?>(WritesAtOnce);   // ends with null: completing it would load .NET's messages
+        // A null item marks the end, because completing the channel would load .NET's message resources and slow down the command.
+        private readonly Channel<Begun?> _underWay = Channel.CreateBounded<Begun?>(WritesAtOnce);
         private readonly Lock _beginning = new();
         private Exception? _failure;
         private Literal? _last;
@@ -139,7 +141,7 @@ internal static class ElementCommands
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             using var patience = new CancellationTokenSource();
             using var stopped = stop.Token.Register(() => patience.CancelAfter(LastWrites));
-            // Reading standard input blocks, and must not hold up what there is to tell.
+            // Read standard input on another thread, because reading blocks and must not delay the output of finished writes.
             _ = elements is Literal[] ? BeginAsync(elements, stop.Token) : Task.Run(() => BeginAsync(elements, stop.Token), CancellationToken.None);
             try
             {
@@ -152,7 +154,7 @@ internal static class ElementCommands
             }
             if (_failure is null && !cancel.IsCancellationRequested) return;
             await stop.CancelAsync();
-            lock (_beginning) { }   // after it, nothing more begins
+            lock (_beginning) { }   // Wait for a write that is just starting. After this lock, no more writes start.
             while (_underWay.Reader.TryRead(out var one) && one is not null) await EndAsync(one.Element, one.Done, patience.Token);
             var (code, message) = Failure.Of(_failure ?? new OperationCanceledException(cancel));
             if (_last is null) throw new CommandException(code, message);
@@ -174,7 +176,7 @@ internal static class ElementCommands
                     }
                 }
             }
-            catch (Exception failure) when (!stop.IsCancellationRequested)   // of reading the elements
+            catch (Exception failure) when (!stop.IsCancellationRequested)   // Reading an element, or building its operation, has failed.
             {
                 _failure ??= failure;
             }
@@ -194,7 +196,7 @@ internal static class ElementCommands
             }
             catch (HhsException refused)
             {
-                // The rules speak of an element by its hash; a person knows it by its text.
+                // Add the element's text to the error, because the object's own message names only its hash.
                 _failure ??= new HhsException(refused.Why with { Detail = $"not {verb}: {Values.Excerpt(element)}: {refused.Message}" });
             }
             catch (Exception failure)
@@ -209,7 +211,7 @@ internal static class ElementCommands
     private static readonly TimeSpan LastWrites = TimeSpan.FromSeconds(4);
 }
 
-/// <summary>Arguments and options of the commands that write elements: texts, any JSON, or lines of standard input.</summary>
+/// <summary>The arguments and options of the commands that write elements. Elements can be texts, JSON values, or lines of standard input.</summary>
 internal sealed class Elements
 {
     public Argument<string> Object { get; } = ObjectCommand.Target();
@@ -238,10 +240,12 @@ internal sealed class Elements
         foreach (var option in (Option[])[Jsons, Stdin, Barrier, Child]) command.Options.Add(option);
     }
 
-    /// <summary>The elements in the order given: texts, then JSON, then standard input. What is bad is refused before anything is written.</summary>
-    /// <param name="parsed">What was given.</param>
-    /// <param name="keepsEmptyLines">Asked when standard input is read: a blank line in a list is no element, in a log it is a line like others.</param>
-    /// <param name="mayBeNone">Whether the command has other elements: files.</param>
+    /// <summary>
+    /// Returns the elements: first the texts, then the JSON values, then standard input. Invalid arguments are refused before anything is written.
+    /// </summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="keepsEmptyLines">Called while standard input is read. Returns true if an empty line is an element, as it is in a log.</param>
+    /// <param name="mayBeNone">True if no element is required, because the command has attachments to write.</param>
     public IEnumerable<Literal> Of(ParseResult parsed, Func<bool> keepsEmptyLines, bool mayBeNone)
     {
         string[] texts = parsed.GetValue(Texts)!;

@@ -5,7 +5,7 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs history</c>.</summary>
+/// <c>hhs history</c>: lists who changed an object and when, or shows the differences that one change made.
 internal static class HistoryCommand
 {
     public static Command Make()
@@ -55,7 +55,7 @@ internal static class HistoryCommand
         else ShownDifference.Table(report, differences);
     }
 
-    // Keys have a column of their own, since a name can look like one.
+    // Prints changes as a table. Keys have their own column, because a name could be chosen to look like a key.
     private static void Table(Report report, List<HistoryChange> changes)
     {
         bool isSigned = changes.Exists(change => change.By.Any(by => by.KeyId is not null));

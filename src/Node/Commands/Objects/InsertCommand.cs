@@ -9,12 +9,12 @@ using Hhs.Node.Commands.Files;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs insert</c>: as much as there is, in as many operations as that takes.</summary>
+/// <c>hhs insert</c>: inserts into a text or list. A large input is split into as many operations as needed.
 internal static class InsertCommand
 {
     private static readonly Option<bool> Stdin = new("--stdin") { Description = "Insert standard input: into a text as it is, into a list one item a line" };
 
-    // What has been read of it: a node that carries the command out gets that in one piece.
+    // Carries the text of standard input, so that a running node that executes the command receives it in one piece.
     private static readonly Option<string?> Input = new("--input") { Hidden = true };
 
     private static readonly FileOption Attached = new("Attach these files as items of a list");
@@ -64,7 +64,7 @@ internal static class InsertCommand
         return command;
     }
 
-    // What standard input has takes the place of --stdin.
+    // Reads standard input in the calling process, and replaces --stdin with the hidden option that carries the text.
     private static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel)
     {
         if (Attached.CountIn(parsed) > 0) return Attached.Prepare(parsed, arguments, Stdin.Name, "--json-value", "--import");
@@ -92,7 +92,7 @@ internal static class InsertCommand
         return (entry, parts.Done);
     }
 
-    // One part after the other: where it is stopped, it says how far it has come.
+    // Writes the parts of an insertion one at a time. If the insertion is interrupted, the error says how much was stored.
     private sealed class Progress(RepeatableWrites writes, int count, string what, CancellationToken cancel)
     {
         private int _stored;

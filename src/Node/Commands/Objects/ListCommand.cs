@@ -8,7 +8,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs list</c>.</summary>
+/// <c>hhs list</c>: lists the objects in the store.
 internal static class ListCommand
 {
     public static Command Make()
@@ -18,7 +18,8 @@ internal static class ListCommand
         return command;
     }
 
-    // Names of people are in home, which takes the identity and objects that are awake. So those are for the rare store that needs them.
+    // Loading people's names needs the identity and an open home object, which is slow.
+    // So names are only loaded in the rare case that this device has lost access to an object.
     private static async Task<int> RunAsync(CommandContext context)
     {
         Dictionary<ContentHash, EndedAccess> ended = [];
@@ -37,7 +38,7 @@ internal static class ListCommand
     {
         Damage.WarnOfAll(context.Report, journal);
         var names = new ObjectNames(journal).All.ToLookup(n => n.Id, n => n.Name);
-        // An object that was joined by its state has a log beside that, which is being fetched.
+        // An object joined from a snapshot has both a partial copy and a log that is still being downloaded. It is listed once, as a partial copy.
         var closed = PrivateObjects.In(journal).ToHashSet();
         var parts = StoredPart.All(journal).ToDictionary(id => id, id => new StoredPart(journal, id));
         var hidden = UnlistedObjects.In(journal);
@@ -59,7 +60,7 @@ internal static class ListCommand
             }
             return ExitCode.Ok;
         }
-        // Columns that say the same of all are left out.
+        // Optional columns are left out if no object needs them.
         List<(string Name, Func<Listed, string> Of)> columns = [("id", o => o.Id.ToString()),
             ("entries", o => o.Entries.ToString(CultureInfo.InvariantCulture))];
         if (parts.Count > 0) columns.Add(("copy", o => o.Part is null ? "full" : Report.Visible(o.Part)));
@@ -70,6 +71,6 @@ internal static class ListCommand
         return ExitCode.Ok;
     }
 
-    // Of a part the entries are those of the state that it was taken from.
+    // One row of the list. For a partial copy, the entry count is that of the snapshot it was taken from.
     private sealed record Listed(ContentHash Id, long Entries, string? Part);
 }

@@ -9,7 +9,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs log</c>.</summary>
+/// <c>hhs log</c>: prints the entries of an object in the order of their arrival, optionally as a graph.
 internal static class LogCommand
 {
     public static Command Make()
@@ -39,9 +39,9 @@ internal static class LogCommand
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
         var lanes = new Lanes();
         var entries = await handle.LogAsync(cancel).ToListAsync(cancel);
-        // Of a type that is not known here nothing is judged.
+        // Entries of an unknown type cannot be validated, so none of them is marked as void.
         var counts = Kinds.Types.TryGet(handle.TypeId, out _) ? await handle.CountingAsync([.. entries.Select(e => e.Hash)]) : [.. entries.Select(_ => true)];
-        // Of a private object, what its members read.
+        // If this device can read a private object, show the decrypted operations.
         bool isReadHere = (await handle.StatusAsync(cancel)).IsPrivate && handle.TypeId != SealedType.Id;
         var opened = isReadHere
             ? await handle.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations([.. entries.Select(e => e.Hash)]), null, cancel)
@@ -69,11 +69,11 @@ internal static class LogCommand
 
     private static string Text(Literal payload) => Report.Visible(NamedFiles.Readable(payload).ToString());
 
-    // A key id, or whatever a peer wrote there in an object of a type that is not known.
+    // Returns the entry's author if it is a valid key id, or else null. In an object of an unknown type, a peer can write anything into that field.
     private static string? AuthorOf(Entry entry) =>
         entry.Payload is Literal.Map payload && payload.Text(SignedPayload.Author) is { } author && KeyId.TryParse(author, out _) ? author : null;
 
-    /// <summary>Draws the graph downwards: a column for each entry that nothing above has built on yet.</summary>
+    /// <summary>Draws the graph of entries from top to bottom, with one lane (column) for each entry that has no successor yet.</summary>
     private sealed class Lanes
     {
         private readonly List<ContentHash?> _tips = [];
@@ -82,7 +82,7 @@ internal static class LogCommand
         {
             var prev = entry.Header.PrevEntryHashes;
             var ended = Enumerable.Range(0, _tips.Count).Where(i => _tips[i] is { } tip && prev.Contains(tip)).ToList();
-            // It goes on in the first lane that it ends, else in a free one.
+            // The entry continues in the lane of its leftmost predecessor, or else takes a free lane.
             int own = ended.Count > 0 ? ended[0] : _tips.IndexOf(null);
             if (own < 0)
             {
@@ -99,7 +99,7 @@ internal static class LogCommand
             foreach (int lane in ended) _tips[lane] = null;
             _tips[own] = entry.Hash;
             while (_tips is [.., null]) _tips.RemoveAt(_tips.Count - 1);
-            // Builds on something that is no tip any more: a branch from further up.
+            // If no predecessor is at the end of a lane, the entry branches off from further up, so name its predecessor.
             string from = prev.Where(p => !ended.Any()).Take(1).Select(p => $" (from {p.Short})").FirstOrDefault("");
             return string.Join(' ', cells) + from;
         }

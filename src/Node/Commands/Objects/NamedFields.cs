@@ -10,38 +10,40 @@ using Hhs.Model.Json;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary>Fields of a record as people name them. In one that is a map, as an import makes it, KEY is an item, and KEY/PROPERTY what that has.</summary>
+/// <summary>Translates the field names that users type into operations on a record.</summary>
+/// <remarks>If the record stores a map, as after an import, KEY names an item and KEY/PROPERTY names one of that item's properties.</remarks>
 internal sealed class NamedFields
 {
     private readonly HashSet<string> _fields;
     private readonly HashSet<string> _nested;
     private readonly Dictionary<string, StoredItem> _items;
-    private readonly string? _part;   // what is here, where that is not all
+    private readonly string? _part;   // This is the selection that a partial copy holds, or null for a full copy.
     private readonly bool _hadItems, _isMap;
 
     private NamedFields(IReadOnlyList<RecordField> fields, IReadOnlyList<StoredItem> items, string? part, bool hadItems)
     {
         _part = part;
-        _hadItems = hadItems || part?.StartsWith("item", StringComparison.Ordinal) == true;   // such a part may hold none
+        // A partial copy that selects items belongs to a map, even if it holds no item.
+        _hadItems = hadItems || part?.StartsWith("item", StringComparison.Ordinal) == true;
         _fields = [.. fields.Select(field => field.Name)];
         _nested = [.. fields.Where(field => field.Child is not null).Select(field => field.Name)];
         _items = items.ToDictionary(item => item.Key, StringComparer.Ordinal);
         _isMap = _hadItems && _fields.All(field => StoredItem.Of(field).Key is not null);
     }
 
-    /// <summary>Looks at what a record has now.</summary>
+    /// <summary>Reads all current fields of a record.</summary>
     public static async Task<NamedFields> OfAsync(ObjectHandle record) => await OfAsync(record, await new RecordHandle(record).FieldsAsync());
 
-    /// <summary>Looks at as much of a record as it takes to set one field, item or cell.</summary>
+    /// <summary>Reads as much of a record as is needed to set one field, item or cell.</summary>
     /// <param name="record">The record.</param>
-    /// <param name="name">What was typed for the field, or for the key of the row.</param>
-    /// <param name="column">The column; null where none was typed. With one, an empty record is taken for a map.</param>
+    /// <param name="name">The field name or row key that the user typed.</param>
+    /// <param name="column">The column, or null if the user typed none. If a column is given, an empty record is treated as a map.</param>
     public static async Task<NamedFields> AroundAsync(ObjectHandle record, string name, string? column)
     {
         var (key, property) = StoredItem.Of(name);
         var sample = await OfAsync(record, await record.AskAsync<IReadOnlyList<RecordField>>(new MapMessages.Sample([name, key ?? name])));
         string sought = column?.Replace('/', '-') ?? property;
-        // A column that the first rows lack can have its numbers further down.
+        // Read all rows if the sample lacks the column, because later rows may show that it holds numbers.
         var all = sample.ValuesOf(sought).Any() ? sample : await OfAsync(record);
         return column is not null && all is { _fields.Count: 0, _part: null } ? new([], [], null, hadItems: true) : all;
     }
@@ -53,13 +55,14 @@ internal sealed class NamedFields
         return new(fields, items, MissingData.PartOf(await record.StatusAsync()), hadItems);
     }
 
-    // A record with a field such as "docs/" looks like a map of plain values, and takes any other field.
+    // True if the record is a map whose items have properties.
+    // A record with a field such as "docs/" only looks like a map of plain values, and accepts any other field.
     private bool HasColumns => _isMap && _items.Values.Any(item => item.Properties.Count > 0);
 
-    /// <summary>Whether a field holds a nested object.</summary>
+    /// <summary>Returns true if a field holds a nested object.</summary>
     public bool HoldsObject(string name) => _nested.Contains(name);
 
-    /// <summary>The name of what stands in a row of a map under a column.</summary>
+    /// <summary>Returns the field name of the cell at a row and column. Throws if the record is not a map.</summary>
     public string Cell(string key, string column)
     {
         if (_items.Count > 0 && _fields.Except(_nested).FirstOrDefault(field => StoredItem.Of(field).Key is null) is { } stray)
@@ -70,7 +73,7 @@ internal sealed class NamedFields
         return StoredItem.Field(key, column.Replace('/', '-'));
     }
 
-    /// <summary>What somebody has typed for a name: a number where the other items of a map have numbers for that property.</summary>
+    /// <summary>Converts typed text to a value. The result is a number if the other items of the map have numbers in that property.</summary>
     public Literal Typed(string name, string text)
     {
         if (!_isMap || StoredItem.Of(name) is not (not null, { Length: > 0 } property)) return text;
@@ -84,7 +87,7 @@ internal sealed class NamedFields
         }
     }
 
-    /// <summary>Writes a field, an item or a property; answers the last entry.</summary>
+    /// <summary>Writes a field, an item or a property, and returns the hash of the last entry written.</summary>
     public async Task<ContentHash> SetAsync(ObjectHandle record, string name, Literal value)
     {
         if (ItemFor(name, value) is not { } put) return await record.ApplyAsync(new RecordMessages.Set((name, value)));
@@ -93,14 +96,14 @@ internal sealed class NamedFields
         return last;
     }
 
-    /// <summary>The item or property that a name and a value mean; null for a plain field.</summary>
-    /// <exception cref="CommandException">The value does not fit there.</exception>
+    /// <summary>Returns the map item or property to write for a name and a value, or null if the name is a plain field.</summary>
+    /// <exception cref="CommandException">The value cannot be stored under that name.</exception>
     public MapMessages.New? ItemFor(string name, Literal value)
     {
         var (key, property) = StoredItem.Of(name);
         bool isCell = key is not null && property.Length > 0;
         if (isCell && (_items.TryGetValue(key!, out var old) ? old.Properties.Count > 0 : _isMap)) return new([Item(key!, Literal.Map.Of((property, value)))]);
-        // No columns show that a list is one, or a map whose items were all removed.
+        // An empty map has no columns that identify it as a map. So a JSON object is treated as a row if the record has had items before.
         bool isRow = Row(value) is not null && (key is null ? _isMap && _items.Count == 0 : _hadItems);
         if (!isCell && !_items.ContainsKey(name) && (HasColumns || isRow)) return WholeRow(name, value);
         if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return null;
@@ -109,7 +112,8 @@ internal sealed class NamedFields
         return new([Row(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty)], AreWhole: true);
     }
 
-    // A plain field would make the map a record for everybody, and a plain value would take the place of a whole row.
+    // Returns the write of a whole row, and refuses a value that is not a JSON object.
+    // As a plain field, such a value would turn the map into a record on every device, and as an item it would replace the row.
     private static MapMessages.New WholeRow(string name, Literal value)
     {
         string key = name.EndsWith('/') ? name[..^1] : name;
@@ -117,15 +121,16 @@ internal sealed class NamedFields
         return StoredItem.WhyNoKey(key) is { } why ? throw CommandException.BadInput(why) : new([Item(key, all)], AreWhole: true);
     }
 
-    /// <summary>Removes a field, an item or a property.</summary>
-    /// <exception cref="HhsException">There is none of that name.</exception>
+    /// <summary>Returns the operation that removes a field, an item or a property.</summary>
+    /// <exception cref="HhsException">The record has nothing with that name.</exception>
     public IObjectCommand Remove(string name)
     {
         if (_fields.Contains(name)) return new RecordMessages.Remove(name);
         if (_items.ContainsKey(name)) return new MapMessages.Remove(name);
         if (StoredItem.Of(name) is ({ } key, var property) && _items.GetValueOrDefault(key)?.Properties.Has(property) == true)
             return new MapMessages.Put([Item(key, Literal.Map.Of((property, ItemJson.Absent)))]);
-        // A field of a plain record can be removed unseen. In a map the same name would be a row, which stays.
+        // A partial copy of a plain record can remove a field that it does not hold.
+        // In a map the name would mean a row, which this operation does not remove.
         if (_part is not null && _fields.Any(field => StoredItem.Of(field).Key is null)) return new RecordMessages.Remove(name);
         string why = _part is null ? "the record has no such field" : $"it is not in this partial copy ({Report.Visible(_part)}). Join a part that has it";
         throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: {why}"));
@@ -134,7 +139,8 @@ internal sealed class NamedFields
     private IEnumerable<Literal> ValuesOf(string property) => _items.Values.SelectMany(item => item.Properties.Entries.ToArray())
         .Where(other => other.Key.Equals(property, StringComparison.OrdinalIgnoreCase)).Select(other => other.Value);
 
-    // A reference that is split into cells names no file.
+    // Returns the value as a row, or null if it is not a JSON object.
+    // An attachment reference is never a row, because it would stop working if split into cells.
     private static Literal.Map? Row(Literal value) => Attachment.TryRead(value, out _) ? null : value as Literal.Map;
 
     private static StoredItem Item(string key, Literal.Map properties) => new(key, true, properties);

@@ -4,7 +4,7 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs original</c>: which version of the TypeScript original an object is shared with.</summary>
+/// <c>hhs original</c>: shows or sets the release of the TypeScript version that an object is shared with.
 internal static class OriginalCommand
 {
     public static Command Make()
@@ -34,11 +34,11 @@ internal static class OriginalCommand
         return command;
     }
 
-    /// <summary>In a line for people.</summary>
+    /// <summary>Returns a line that names the release that an object is shared with.</summary>
     public static string Text(SharedOriginal original) =>
         $"shared with the TypeScript version at {original.Version}{(original.IsAssumed ? ", which is assumed until its log tells" : "")}";
 
-    /// <summary>For scripts; null for objects that originals do not read.</summary>
+    /// <summary>Returns the release as JSON, or null if the TypeScript version cannot read the object.</summary>
     public static JsonObject? Json(SharedOriginal original) =>
         original.Version is null ? null : new() { ["version"] = original.Version, ["assumed"] = original.IsAssumed };
 }

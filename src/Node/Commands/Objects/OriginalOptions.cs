@@ -2,15 +2,15 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary>Options of new objects that the TypeScript original is to read: <c>--for-originals</c>, and <c>--original VERSION</c>.</summary>
+/// <summary>The options for new objects that the TypeScript version must be able to read: <c>--for-originals</c> and <c>--original VERSION</c>.</summary>
 internal sealed class OriginalOptions
 {
     private readonly Option<bool> _any;
     private readonly Option<RuleSet?> _version = VersionOption("Like --for-originals, for one release");
 
-    /// <summary>Adds them to a command.</summary>
+    /// <summary>Adds both options to a command.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="difference">How objects of that type differ from ours.</param>
+    /// <param name="difference">A sentence for the help that says how the TypeScript version's type differs from the default type.</param>
     public OriginalOptions(Command command, string difference)
     {
         _any = new("--for-originals") { Description = $"Use the type that the TypeScript version (hhs3-ts) reads. {difference}" };
@@ -18,13 +18,13 @@ internal sealed class OriginalOptions
         command.Options.Add(_version);
     }
 
-    /// <summary>Whether originals are to read the object.</summary>
+    /// <summary>Returns true if either option was given, so that the TypeScript version must be able to read the object.</summary>
     public bool AreGiven(ParseResult parsed) => parsed.GetValue(_any) || parsed.GetResult(_version) is { Implicit: false };
 
-    /// <summary>The version that it is shared with; null for what the settings say.</summary>
+    /// <summary>Returns the release that <c>--original</c> names, or null to use the release from the settings.</summary>
     public RuleSet? Version(ParseResult parsed) => parsed.GetValue(_version);
 
-    /// <summary>An option that is a version of the original.</summary>
+    /// <summary>Returns an <c>--original</c> option, whose value is a release of the TypeScript version.</summary>
     public static Option<RuleSet?> VersionOption(string description) => new("--original")
     {
         Description = $"{description}: {string.Join(", ", OriginalVersion.Known)}, or {OriginalVersion.Newest}. Default: hhs.original",

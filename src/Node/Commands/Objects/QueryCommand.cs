@@ -11,7 +11,7 @@ using Hhs.Sql;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs query SQL</c>: a question about objects, each of which is a table.</summary>
+/// <c>hhs query SQL</c>: runs a read-only SQL query in which each object is a table.
 internal static partial class QueryCommand
 {
     public static Command Make()
@@ -60,14 +60,14 @@ internal static partial class QueryCommand
         return ExitCode.Ok;
     }
 
-    // '1.3.2020' is a text, and less than every year.
+    // Returns a warning for each date in the query that is not in ISO format. SQL compares dates as text, so '1.3.2020' would sort before every stored date.
     private static IEnumerable<string> DatesIn(string sql) => Quoted().Matches(sql).Select(match => match.Groups["text"].Value).Distinct()
-        .Where(text => text is not [.., '.', _])   // a version such as 1.10.0
+        .Where(text => text is not [.., '.', _])   // Skip version numbers such as 1.10.0.
         .Select(text => (Text: text, Date: DateSpelling.Read(text, dayFirst: true), Other: DateSpelling.Read(text, dayFirst: false)))
         .Where(each => each.Date is not null && !each.Text.StartsWith(each.Date[..IsoLength], StringComparison.Ordinal))
         .Select(each => $"dates are compared as they are stored: '{each.Text}' is '{each.Date}'{(each.Other == each.Date ? "" : $" or '{each.Other}'")} there");
 
-    // Two tables that are joined both have a key: in JSON one would hide the other.
+    // Makes column names unique by adding a number. Joined tables can have columns of the same name, and in JSON one would hide the other.
     private static string[] Apart(string[] columns)
     {
         var taken = columns.ToHashSet(StringComparer.Ordinal);
@@ -87,13 +87,14 @@ internal static partial class QueryCommand
         {
             return await rows.NextResultAsync(cancel);
         }
-        catch (Exception failure) when (failure is DbException or InvalidOperationException)   // its tables or its parameters are not here
+        // A second query exists, but its tables or parameters are missing.
+        catch (Exception failure) when (failure is DbException or InvalidOperationException)
         {
             return true;
         }
     }
 
-    // A table needs the widths of its columns before its first line. A long one takes them from its first rows, and keeps no others.
+    // Prints the rows as a table. Column widths must be known before the first line, so a long result takes them from its first rows and streams the rest.
     private static async Task WriteTableAsync(Report report, DbDataReader rows, string[] columns, CancellationToken cancel)
     {
         string[] Cells() => [.. columns.Select((_, i) => Report.Visible(TextOf(rows, i)))];
@@ -154,9 +155,9 @@ internal static partial class QueryCommand
         var value => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 
-    private const int FirstRowsMax = 10_001;   // one more than a terminal shows in a frame
+    private const int FirstRowsMax = 10_001;   // This is one row more than a terminal shows in a framed table.
     private const int FirstUnitsMax = 2_000_000;
-    private const int IsoLength = 10;   // what datetime() answers has no T before its time
+    private const int IsoLength = 10;   // Only the date part is compared, because SQL's datetime() puts no T before the time.
 
     [GeneratedRegex("'(?<text>[^']{6,48})'", RegexOptions.ExplicitCapture)]
     private static partial Regex Quoted();

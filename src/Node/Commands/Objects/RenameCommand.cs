@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs rename</c>: another name for an object on this device.</summary>
+/// <c>hhs rename</c>: changes the name of an object on this device.
 internal static class RenameCommand
 {
     public static Command Make()

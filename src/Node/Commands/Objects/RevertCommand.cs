@@ -33,13 +33,14 @@ internal static class RevertCommand
         return command;
     }
 
-    /// <param name="Done">What was done, for a person.</param>
+    /// <summary>The result of an undo.</summary>
+    /// <param name="Done">A description of the result, for the user.</param>
     /// <param name="Written">The new entries.</param>
-    /// <param name="Differences">What they have changed; null where the type does not say.</param>
-    /// <param name="Back">The last entry before them: <c>--to</c> leads back there.</param>
+    /// <param name="Differences">The differences that the new entries made, or null if the type cannot list them.</param>
+    /// <param name="Back">The last entry before the undo, which <c>--to</c> can restore. Null if nothing changed.</param>
     private sealed record Outcome(string Done, IReadOnlyList<ContentHash> Written, IReadOnlyList<ShownDifference>? Differences, ContentHash? Back);
 
-    // At one version, so that what peers write meanwhile is not told as this command's work.
+    // Works on one pinned version, so that changes that peers write in the meantime are not reported as this command's result.
     private static async Task<Outcome> WriteAsync(ObjectHandle handle, HistoryChange change, bool isRestore)
     {
         var before = (await handle.StatusAsync()).Frontier;

@@ -4,7 +4,7 @@ using Hhs.Node.Commands.Parts;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs show</c>.</summary>
+/// <c>hhs show</c>: prints the contents of an object.
 internal static class ShowCommand
 {
     public static Command Make()

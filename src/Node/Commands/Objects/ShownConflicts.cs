@@ -5,15 +5,17 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary>The versions in which <c>hhs conflicts</c> has numbered candidates. By them <c>hhs resolve</c> notices that a number has shifted.</summary>
-/// <remarks>One setting, with a line for each of the last objects: its id, and the entries of the version.</remarks>
+/// <summary>
+/// Remembers the version at which <c>hhs conflicts</c> numbered the values, so that <c>hhs resolve</c> can detect that the numbers have changed.
+/// </summary>
+/// <remarks>The versions are stored in one setting, with one line for each recently listed object: its id, followed by the entries of the version.</remarks>
 internal sealed class ShownConflicts(IJournal journal)
 {
-    /// <summary>The version of an object's last listing; null if none is known.</summary>
+    /// <summary>Returns the version at which an object's conflicts were last listed, or null if it is unknown.</summary>
     public Position? Of(ContentHash id) => Lines().Select(line => line.Split(' ')).FirstOrDefault(words => words[0] == id.ToString()) is { } found
         ? Position.Of([.. found.Skip(1).Select(entry => ContentHash.TryParse(entry, out var hash) ? hash : id)]) : null;
 
-    /// <summary>Notes a listing.</summary>
+    /// <summary>Stores the version at which an object's conflicts were listed.</summary>
     public void Keep(ContentHash id, Position version)
     {
         lock (Keeping)
@@ -25,7 +27,7 @@ internal sealed class ShownConflicts(IJournal journal)
             {
                 journal.PutSetting(StoreKeys.ConflictsShown, Encoding.ASCII.GetBytes(all));
             }
-            catch (JournalException)   // conflicts can be listed on a disk that takes no writes
+            catch (JournalException)   // Ignore the error, because listing conflicts must also work on a full or read-only disk.
             {
             }
         }
@@ -33,6 +35,6 @@ internal sealed class ShownConflicts(IJournal journal)
 
     private string[] Lines() => journal.TryGetSetting(StoreKeys.ConflictsShown, out var kept) ? Encoding.ASCII.GetString(kept.Span).Split('\n') : [];
 
-    private static readonly Lock Keeping = new();   // a running node carries out several commands at once
+    private static readonly Lock Keeping = new();   // The lock is needed because a running node executes several commands at once.
     private const int ObjectsMax = 16;
 }

@@ -14,12 +14,12 @@ using Hhs.Model.Types.Text;
 namespace Hhs.Node.Commands.Objects;
 
 /// <summary>One difference between two versions of an object, as <c>hhs history</c> and <c>hhs undo</c> show it.</summary>
-/// <param name="At">An index in the old version, a key or a field; empty where the type has none.</param>
-/// <param name="Removed">What was there; null for nothing.</param>
-/// <param name="Added">What is there instead; null for nothing.</param>
+/// <param name="At">The location: an index, a key or a field name. It is empty if the type has no locations.</param>
+/// <param name="Removed">The old value, or null if there was none.</param>
+/// <param name="Added">The new value, or null if there is none.</param>
 internal sealed record ShownDifference(string At, Literal? Removed, Literal? Added)
 {
-    /// <summary>All differences; null where there are some, and the type does not say which.</summary>
+    /// <summary>Returns the differences between two versions, or null if the versions differ but the type cannot list the differences.</summary>
     public static async Task<IReadOnlyList<ShownDifference>?> BetweenAsync(ObjectHandle handle, Position from, Position to) =>
         await handle.CompareAsync(from, to) switch
         {
@@ -32,11 +32,11 @@ internal sealed record ShownDifference(string At, Literal? Removed, Literal? Add
             _ => OfValue(await ValueAsync(handle, from), await ValueAsync(handle, to)),
         };
 
-    /// <summary>Prints them for a person.</summary>
+    /// <summary>Prints differences as a table.</summary>
     public static void Table(Report report, IEnumerable<ShownDifference> all) =>
         report.Table(["at", "removed", "added"], all.Select(each => (string[])[Report.Visible(each.At), Text(each.Removed), Text(each.Added)]));
 
-    /// <summary>The same for scripts.</summary>
+    /// <summary>Returns differences as a JSON array, or null if they are unknown.</summary>
     public static JsonNode? Json(IEnumerable<ShownDifference>? all) => all is null ? null
         : JsonLine.Array(all, each => new JsonObject { ["at"] = each.At, ["removed"] = Shown.JsonOf(each.Removed), ["added"] = Shown.JsonOf(each.Added) });
 
@@ -57,7 +57,7 @@ internal sealed record ShownDifference(string At, Literal? Removed, Literal? Add
         .. delta.Added.Select(each => new ShownDifference(Number(each.Index), null, each.Record.Value)),
     ];
 
-    // Of a set of objects, only those inside may have changed.
+    // The change is null if the differences are only inside the nested objects of a set.
     private static ShownDifference[]? OfSet(SetChange? change) => change is null ? null : OfElements(change.Removed, change.Added);
 
     private static ShownDifference[] OfElements(IEnumerable<Literal> removed, IEnumerable<Literal> added) =>
@@ -88,12 +88,12 @@ internal sealed record ShownDifference(string At, Literal? Removed, Literal? Add
         return all;
     }
 
-    // The changed fields by their names; those of a map's item are one, by its key.
+    // Returns the values of the changed fields at one version, by name. The fields of a map item are combined into one value under the item's key.
     private static async Task<Dictionary<string, Literal>> FieldsAsync(ObjectHandle record, RecordDelta delta, Position at)
     {
         var items = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(MapItems.KeysOf(delta.Fields)), at);
         var shown = items.ToDictionary(item => item.Key, item => item.Itself is Literal.Boolean { Value: true } ? item.Properties : item.Itself!);
-        // A plain field can have a slash in its name, too.
+        // A plain field can have a slash in its name too, so a slash alone does not identify a map item.
         var keys = delta.Fields.Select(ItemLayout.Of).Where(field => field is (not null, "")).Select(field => field.Key).ToHashSet();
         var plain = delta.Fields.Where(name => ItemLayout.Of(name).Key is not { } key || !(keys.Contains(key) || shown.ContainsKey(key))).ToHashSet();
         if (plain.Count == 0) return shown;
