@@ -214,7 +214,7 @@ internal sealed class CreateOptions
         if ((await there.StatusAsync()).Entries == 1) return false;
         var value = new ObjectCopy.GetValue();
         if (await there.AskAsync<PlainValue>(value) == await source.AskAsync<PlainValue>(value)) return true;
-        throw new CommandException(ExitCode.Refused, $"this seed makes object {id}, which is here with other contents: give another --seed, or none");
+        throw new CommandException(ExitCode.Refused, $"this seed makes object {id}, which exists with other contents: give another --seed, or none");
     }
 
     private const int WrittenAtOnce = 1_000;

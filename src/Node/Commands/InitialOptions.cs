@@ -41,7 +41,7 @@ internal sealed class InitialOptions
             ("VALUE...", null, _, []) => new Literal.Array([.. elements.Select(Value)]),
             ("TEXT...", null, _, []) => new Literal.Array([.. elements.Select(element => (Literal)element)]),
             ("FIELD=VALUE...", null, [], _) => fields.Aggregate(Literal.Map.Empty, WithField),
-            _ => throw CommandException.BadInput($"a {type.ShortName} does not begin with anything that {Unfit()} says: leave it out"),
+            _ => throw CommandException.BadInput($"{Unfit()} does not apply to a {type.ShortName}: leave it out"),
         };
 
         Literal.Map WithField(Literal.Map map, string text)

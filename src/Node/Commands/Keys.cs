@@ -15,7 +15,7 @@ internal static class Keys
     {
         if (KeyId.TryParse(Accents.Seen(text), out var id)) return id;
         if (TryReadKey(text, out var key)) return key.KeyId;
-        throw Wrong(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them there");
+        throw Wrong(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them on that device");
     }
 
     /// <summary>

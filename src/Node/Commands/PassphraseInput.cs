@@ -28,7 +28,7 @@ internal sealed class PassphraseInput(int? descriptor)
     /// <summary>Reads one line of input. In a terminal, prints the question first and hides the typed characters.</summary>
     public static string Ask(string question)
     {
-        if (Console.IsInputRedirected) return Console.In.ReadLine() ?? throw CommandException.BadInput($"standard input ends before this line: {question}");
+        if (Console.IsInputRedirected) return Console.In.ReadLine() ?? throw CommandException.BadInput($"standard input has no answer for: {question}");
         Console.Error.Write($"{question} ");
         try
         {
@@ -45,11 +45,11 @@ internal sealed class PassphraseInput(int? descriptor)
         string name = string.Create(CultureInfo.InvariantCulture, $"--passphrase-fd {descriptor}");
         // A descriptor that this process did not inherit belongs to the .NET runtime, and reading it could block forever.
         if (OperatingSystem.IsWindows() || !HandedFiles.Have(descriptor))
-            throw CommandException.BadInput($"{name} names no file that is open here: open it by 3<FILE, where the shell can, or set {Variable}");
+            throw CommandException.BadInput($"{name} is not an open file descriptor: open it with 3<FILE if your shell can, or set {Variable}");
         try
         {
             using var text = new InputText(() => new FileStream(new SafeFileHandle(descriptor, ownsHandle: false), FileAccess.Read, bufferSize: 0), name);
-            return text.ReadLine() ?? throw CommandException.BadInput($"{name} has no line");
+            return text.ReadLine() ?? throw CommandException.BadInput($"{name} is empty");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {

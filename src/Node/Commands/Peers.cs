@@ -21,7 +21,7 @@ internal static class Peers
     private static PeerAddress Parse(string text)
     {
         if (!PeerAddress.TryParse(Accents.Seen(text), out var address, out string why))
-            throw CommandException.BadInput(text.Contains('@', StringComparison.Ordinal) ? why : $"{why}, as 'hhs serve' and 'hhs relay' show it there");
+            throw CommandException.BadInput(text.Contains('@', StringComparison.Ordinal) ? why : $"{why}, as 'hhs serve' or 'hhs relay' prints it");
         if (!Schemes.Contains(address.Endpoint.Scheme)) throw CommandException.BadInput($"'{text}' is not a peer address: expected KEYID@ws://HOST:PORT");
         return address;
     }

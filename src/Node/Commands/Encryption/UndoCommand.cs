@@ -62,7 +62,7 @@ internal static class UndoCommand
         {
             var its = all.Where(one => IsOf(one, id)).ToList();
             if (its.Count == 0)
-                throw CommandException.NotFound($"there is nothing of that to undo ({id}): 'hhs members {asked.Target} undo' shows who has changed what");
+                throw CommandException.NotFound($"there is nothing to undo for {id}: 'hhs members {asked.Target} undo' shows who has changed what");
             if (!asked.AsksWords && its.TrueForAll(one => one.TakesWords)) throw NeedsWords();
         }
         return [.. all.Where(one => (asked.AsksWords || !one.TakesWords) && ids.Any(id => IsOf(one, id)))];

@@ -41,7 +41,7 @@ internal static class AttachmentWait
     public static void Warn(AttachmentsOwed owed, Action<string> warn)
     {
         Say(Missing(owed), "did not come from any connected peer: repeat the command when the sender is online");
-        Say(owed.WithoutRoom, "did not come for lack of room here: free some of the disk, or use 'hhs fetch'");
+        Say(owed.WithoutRoom, "could not be downloaded for lack of disk space: free some, or use 'hhs fetch'");
         Say(owed.ToOffer, "did not reach a connected peer: repeat the command, or leave 'hhs serve' running");
         Say(owed.OnlyHere, "stayed here, and no connected peer has a copy: leave 'hhs serve' running until one fetches it, or use a relay");
         Say(owed.Declined, "stayed here, since a relay has no room: ask its operator");

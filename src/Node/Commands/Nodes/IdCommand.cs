@@ -60,7 +60,7 @@ internal static class IdCommand
         if (context.Report.Json) return ExitCode.Ok;
         if (!PersonInput.IsTypedBack(person))
         {
-            const string Wrong = "these are not the words. The phrase stays on this device, where a thief would find it. Run 'hhs id --words' again";
+            const string Wrong = "those words do not match. The phrase stays on this device, where a thief would find it. Run 'hhs id --words' again";
             throw new CommandException(ExitCode.Refused, Wrong);
         }
         own.Forget();

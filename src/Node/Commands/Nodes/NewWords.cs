@@ -115,7 +115,7 @@ internal sealed class NewWords
         var made = SecretKey.Generate(SystemRandom.Instance);
         PersonInput.Show(_report, made);
         return PersonInput.IsTypedBack(made) ? (made, move)
-            : throw new CommandException(ExitCode.Refused, "these are not the words, so nothing has changed. Throw them away, and run this again");
+            : throw new CommandException(ExitCode.Refused, "those words do not match, so nothing has changed. Discard that phrase, and run this again");
     }
 
     private PhrasePlace Place => new OwnPerson(_node.Journal, _node.Identity).Phrase;

@@ -26,11 +26,11 @@ internal static class RelayCommand
             AllowMultipleArgumentsPerToken = true,
         };
         var serveAll = new Option<bool>("--serve-all") { Description = "With --allow: still let anybody download an object whose id they know" };
-        var objects = Options.Number("--objects-max", "N", "Most objects stored in all", "10000", 1, int.MaxValue);
-        var objectsPerKey = Options.Number("--objects-per-key-max", "N", "Most objects stored for one key", "1000", 1, int.MaxValue);
-        var bytes = new Option<string?>("--bytes-max") { Description = "Most bytes stored in all, such as 10GiB", HelpName = "SIZE" };
-        var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Most bytes stored for one key", HelpName = "SIZE" };
-        var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Most bytes of one object", HelpName = "SIZE" };
+        var objects = Options.Number("--objects-max", "N", "Maximum number of objects in total", "10000", 1, int.MaxValue);
+        var objectsPerKey = Options.Number("--objects-per-key-max", "N", "Maximum number of objects for one key", "1000", 1, int.MaxValue);
+        var bytes = new Option<string?>("--bytes-max") { Description = "Maximum size in total, such as 10GiB", HelpName = "SIZE" };
+        var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Maximum size stored for one key", HelpName = "SIZE" };
+        var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Maximum size of one object", HelpName = "SIZE" };
         var retain = Options.Number("--retain", "DAYS", "Days after which an unused object is deleted", "90", 1, 36_500);
         var health = HealthOption.Make();
         var command = new Command("relay", "Run a sync server that stores objects for peers, or a blind relay (--blind), until Ctrl-C")

@@ -21,7 +21,7 @@ internal sealed class TlsOptions
     {
         string? certificate = parsed.GetValue(_certificate), key = parsed.GetValue(_key);
         if (key is not null && (certificate ?? settings.Tls.Certificate) is null)
-            throw CommandException.BadInput("--tls-key needs --tls-cert, whose key it is");
+            throw CommandException.BadInput("--tls-key needs --tls-cert, the certificate that the key belongs to");
         return settings with
         {
             Tls = new()

@@ -19,9 +19,9 @@ internal static class TrackerCommand
     {
         var listen = Options.Repeated("--listen", "ws://HOST:PORT",
             "Address to accept connections on, such as ws://127.0.0.1:4433, wss:// or tcp://; port 0 takes a free one; repeat for more");
-        var announcements = new Option<int?>("--max-announcements") { Description = "Most announcements in all", HelpName = "N" };
-        var peers = new Option<int?>("--max-peers") { Description = "Most peers for one topic", HelpName = "N" };
-        var connections = new Option<int?>("--max-connections") { Description = "Most connections at once", HelpName = "N" };
+        var announcements = new Option<int?>("--max-announcements") { Description = "Maximum number of announcements in total", HelpName = "N" };
+        var peers = new Option<int?>("--max-peers") { Description = "Maximum number of peers for one topic", HelpName = "N" };
+        var connections = new Option<int?>("--max-connections") { Description = "Maximum number of connections at once", HelpName = "N" };
         var health = HealthOption.Make();
         var command = new Command("tracker", "Run a tracker, at which the peers of an object find each other, until Ctrl-C")
         {

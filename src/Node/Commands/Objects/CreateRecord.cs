@@ -43,7 +43,7 @@ internal static class CreateRecord
     private static Dictionary<string, FieldRule>? Schema(string[] fields, string[] required, bool open)
     {
         if (fields.Length == 0 && (required.Length > 0 || open))
-            throw CommandException.BadInput("--required and --open are about a schema: give its fields with --field FIELD=TYPE");
+            throw CommandException.BadInput("--required and --open need a schema: give its fields with --field FIELD=TYPE");
         var schema = new Dictionary<string, FieldRule>(StringComparer.Ordinal);
         foreach (string text in fields)
         {

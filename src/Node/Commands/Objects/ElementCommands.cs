@@ -39,7 +39,7 @@ internal static class ElementCommands
     };
 
     private static string FieldName(Literal element) =>
-        element is Literal.String field ? field.Value : throw CommandException.BadInput("a field's name is a text");
+        element is Literal.String field ? field.Value : throw CommandException.BadInput("a field's name must be a text");
 
     private static ContentHash NestedId(Literal element) =>
         element is Literal.String text && ContentHash.TryParse(text.Value, out var id) ? id : throw ObjectNames.BadId(element.ToString());
