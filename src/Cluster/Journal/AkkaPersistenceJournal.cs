@@ -1,11 +1,13 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Microsoft.Data.Sqlite;
 
 namespace Hhs.Cluster.Journal;
 
@@ -22,12 +24,15 @@ namespace Hhs.Cluster.Journal;
 /// section of its own.
 /// Source: docs/decisions.md.
 /// </remarks>
-internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuarantine
+internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IKeepsPhrase
 {
     private readonly AkkaPersistenceSettings _settings;
     private readonly JournalSystem _system;
     private readonly Streams _streams;
     private readonly SharedTable _table;
+    private readonly StreamCommitter _committer;
+    private readonly TableSettings _tableSettings;
+    private readonly QuarantineRows _quarantine;
     private readonly Lock _writing = new();
     private readonly ConcurrentDictionary<ContentHash, Epoch> _held = [];
     private readonly StreamStates _states = new();
@@ -43,13 +48,16 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
         {
             _streams = new(_system, settings.GiveUpAfter);
             _table = new(_streams, settings.Prefix + "-table", NewMark, _system.Store);
+            _committer = new(_streams, _table, _states);
+            _tableSettings = new(_table, _committer);
+            _quarantine = new(_table);
             _table.Refresh();
             int? found = _table.Find(VersionKey) is { Length: 4 } text ? BinaryPrimitives.ReadInt32BigEndian(text) : null;
             if (found > SchemaVersion)
                 throw PostgresFaults.Of(JournalFault.NewerSchema, _system.Store, $"schema version {found}, this release knows up to {SchemaVersion}");
             byte[] version = new byte[4];
             BinaryPrimitives.WriteInt32BigEndian(version, SchemaVersion);
-            if (found is null) Put(VersionKey, version);
+            if (found is null) _committer.Put(VersionKey, version);
             Opening = new(SchemaVersion, found is null ? 0 : null, Quarantine);
         }
         catch
@@ -68,18 +76,16 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
     void ILookedAfter.Look(bool write)
     {
         _table.Refresh();
-        if (write) Put(LookedKey, null);
+        if (write) _committer.Put(LookedKey, null);
     }
 
-    private string Index(ContentHash id) => $"{_settings.Prefix}-o-{id}";
-
-    private string Payloads(ContentHash id) => $"{_settings.Prefix}-p-{id}";
+    // Writing
 
     /// <inheritdoc/>
     public Epoch Acquire(ContentHash objectId)
     {
         Epoch acquired = default;
-        Commit(() =>
+        _committer.Commit(() =>
         {
             var (last, head) = Stands(objectId);
             acquired = new(last + 1);
@@ -89,6 +95,201 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
         _held[objectId] = acquired;
         return acquired;
     }
+
+    /// <inheritdoc/>
+    public void Append(IReadOnlyList<ObjectBatch> batches)
+    {
+        lock (_writing)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            try
+            {
+                _committer.Commit(() => Prepare(batches));
+            }
+            catch (JournalException e) when (e.Fault == JournalFault.MissingPredecessor && ForgetOutdated(batches))
+            {
+                _committer.Commit(() => Prepare(batches));
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Drop(ContentHash objectId)
+    {
+        lock (_writing)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            if (!_held.ContainsKey(objectId) && _streams.Last(Index(objectId)) == 0) return;
+            long index = 0, payloads = 0;
+            _committer.Commit(() =>
+            {
+                var epoch = EpochFor(objectId, Epoch.OfTheProcess);
+                var (last, head) = Stands(objectId);
+                if (head.Epoch != epoch.Number) throw Fenced(objectId);
+                (index, payloads) = (last + 1, head.Payloads + 1);
+                var quarantined = _quarantine.ChangesToRemove(objectId);
+                SharedTable.Change[] changes = [new(ObjectKey(objectId), null), .. quarantined];
+                var table = _table.Prepare(changes);
+                var endOfPayloads = new Addition(Payloads(objectId), payloads, [new(IndexEvents.Dropped, [])]);
+                var endOfIndex = Event(objectId, index, IndexEvents.Dropped, Head.Of(payloads) with { Epoch = index, Mark = NewMark() });
+                return new([endOfPayloads, endOfIndex, table], [objectId], () => _table.Stored(table, changes));
+            });
+            _held.TryRemove(objectId, out _);
+            _states.Forget(objectId);
+            _streams.Delete(Index(objectId), index);
+            _streams.Delete(Payloads(objectId), payloads);
+        }
+    }
+
+    // Reading
+
+    /// <inheritdoc/>
+    public IReadOnlyList<NumberedObject> ObjectsFrom(long number)
+    {
+        _table.Refresh();
+        var all = _table.Rows(ObjectPrefix).Select(r => new NumberedObject(NumberOf(r.Value), ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))));
+        return [.. all.Where(o => o.Number >= number).OrderBy(o => o.Number)];
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ObjectSummary> Objects
+    {
+        get
+        {
+            _table.Refresh();
+            var ids = _table.Rows(ObjectPrefix).OrderBy(r => NumberOf(r.Value)).Select(r => ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))).ToArray();
+            var objects = new ObjectSummary?[ids.Length];
+            AtOnce(ids.Length, i =>
+            {
+                var head = HeadOf(ids[i]);
+                objects[i] = head.Next > 0 ? new(ids[i], head.Entries, head.Frontier) : null;   // dropped meanwhile
+            });
+            return [.. objects.OfType<ObjectSummary>()];
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool Contains(ContentHash objectId, ContentHash entry) => Latest(objectId).TryFind(entry, out _, out _);
+
+    /// <inheritdoc/>
+    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
+    {
+        var log = ReadLog(objectId);
+        var scan = log.Scan();
+        var intact = new List<(long, IndexedEntry Entry)>();
+        foreach (var one in scan.Walk(log.Usable))
+        {
+            intact.Add(one);
+            yield return one.Entry;
+        }
+        if (scan.NeedsRepair) Repair(objectId, NoneKnown);
+        else if (log.Last > 0) _states.Keep(StateOf(log, intact));
+    }
+
+    /// <inheritdoc/>
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
+    {
+        payload = default;
+        if (!Latest(objectId).TryFind(entry, out long number, out long at)) return false;
+        var events = _streams.Read(Payloads(objectId), at, at).Events;
+        bool isThere = (events.Count > 0 ? PayloadEvents.Read(events[0]) : []).TryGetValue(number, out var found);
+        payload = found.Body;
+        if (isThere && RecordCode.PayloadChecksum(number, entry.ToBytes(), found.Body) == found.Checksum) return true;
+        string damage = isThere ? "the payload does not match its checksum" : "the payload is missing";
+        Repair(objectId, new Dictionary<long, string> { [number] = damage });
+        payload = default;
+        throw PostgresFaults.Of(JournalFault.DamagedRecord, _system.Store, $"entry {entry} of object {objectId}: {damage}");
+    }
+
+    /// <inheritdoc/>
+    public long BytesOf(ContentHash objectId) => HeadOf(objectId).Bytes;
+
+    /// <inheritdoc/>
+    public JournalVerification VerifyAll(IProgress<long>? progress = null)
+    {
+        long bytes = 0, seen = 0;
+        var quarantined = new List<QuarantinedRecord>();
+        foreach (var o in Objects)
+        {
+            var log = ReadLog(o.ObjectId);
+            var scan = log.Scan();
+            var unread = scan.Walk(log.Usable).ToDictionary(one => one.Place, one => one.Entry);
+            var damaged = new Dictionary<long, string>();
+            foreach (var e in AllPayloads(o.ObjectId, log.Head.Payloads))
+            {
+                foreach (var (number, (checksum, body)) in PayloadEvents.Read(e))
+                {
+                    if (!unread.Remove(number, out var entry)) continue;
+                    if (++seen % 1000 == 0) progress?.Report(seen);
+                    bytes += body.Length;
+                    if (PayloadFault(number, entry, checksum, body) is { } fault) damaged[number] = fault;
+                }
+            }
+            seen += unread.Count;
+            foreach (long number in unread.Keys) damaged[number] = "the payload is missing";
+            if (scan.NeedsRepair || damaged.Count > 0) quarantined.AddRange(Repair(o.ObjectId, damaged));
+        }
+        progress?.Report(seen);
+        return new(Objects.Sum(o => o.EntryCount), bytes, quarantined);
+    }
+
+    // Quarantine
+
+    /// <inheritdoc/>
+    public IReadOnlyList<QuarantinedRecord> Quarantine => _quarantine.ReadAll();
+
+    /// <inheritdoc/>
+    public int CountQuarantined(ContentHash objectId) => _quarantine.Count(objectId);
+
+    /// <inheritdoc/>
+    public void ForgetQuarantine()
+    {
+        var all = _quarantine.ChangesToClear();
+        if (all.Length > 0) _committer.Put(all);
+    }
+
+    // Settings and the recovery phrase
+
+    /// <inheritdoc/>
+    public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _tableSettings.TryGet(name, out value);
+
+    /// <inheritdoc/>
+    public void PutSetting(string name, ReadOnlyMemory<byte>? value) => _tableSettings.Put(name, value);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _tableSettings.List(prefix);
+
+    /// <inheritdoc/>
+    public bool TryReplaceSetting(string name, byte[]? before, byte[] value) => _tableSettings.TryReplace(name, before, value);
+
+    /// <inheritdoc/>
+    public IKeyFile? RecoveryKey { get; set; }
+
+    /// <inheritdoc/>
+    /// <remarks>PostgreSQL keeps dead rows. Rewriting Akka's table would stop all who use it, so that is left to the operator.</remarks>
+    public void EraseOldValues()
+    {
+        Addition? whole = null;
+        _table.Refresh();
+        _committer.Commit(() => new([whole = _table.PrepareWhole()], [], _table.Refresh));
+        _streams.Delete(whole!.Stream, whole.Sequence - 1);
+        if (!_settings.IsShared) RewriteSqlite();
+    }
+
+    /// <summary>Ends the journal's actor system. Who waits for the database gives up.</summary>
+    public void Dispose()
+    {
+        _streams.Close();
+        lock (_writing)
+        {
+            if (_disposed) return;
+            _disposed = true;
+            _streams.Outage.Leave();
+            _system.Dispose();
+        }
+    }
+
+    // Helpers for writing
 
     // Who has the names keeps them: nothing but the head has changed.
     private void Advance(ContentHash id, long last, Head head)
@@ -104,23 +305,6 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
     private Addition Event(ContentHash id, long sequence, string manifest, Head head, IReadOnlyCollection<long>? condemned = null) =>
         new(Index(id), sequence, [IndexEvents.Write(id, new(Index(id), sequence, manifest), head, condemned: condemned)]);
 
-    /// <inheritdoc/>
-    public void Append(IReadOnlyList<ObjectBatch> batches)
-    {
-        lock (_writing)
-        {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            try
-            {
-                Commit(() => Prepare(batches));
-            }
-            catch (JournalException e) when (e.Fault == JournalFault.MissingPredecessor && ForgetOutdated(batches))
-            {
-                Commit(() => Prepare(batches));
-            }
-        }
-    }
-
     // What a reader has put there may be older than what was written meanwhile.
     private bool ForgetOutdated(IReadOnlyList<ObjectBatch> batches)
     {
@@ -134,7 +318,7 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
         return any;
     }
 
-    private Plan Prepare(IReadOnlyList<ObjectBatch> batches)
+    private CommitPlan Prepare(IReadOnlyList<ObjectBatch> batches)
     {
         var commits = new Dictionary<ContentHash, ObjectCommit>();
         var inOrder = new List<ObjectCommit>();
@@ -157,7 +341,7 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
         foreach (var commit in inOrder)
         {
             if (commit.Before.Next == 0 && _table.Find(ObjectKey(commit.Id)) is null) changes.Add(new(ObjectKey(commit.Id), PlaceAmongObjects(changes.Count)));
-            changes.AddRange(SuppliedAgain(commit));
+            changes.AddRange(_quarantine.ChangesForRestored(commit));
         }
         long mark = NewMark();
         var table = changes.Count > 0 ? _table.Prepare(changes) : null;
@@ -201,67 +385,172 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
 
     private JournalException Fenced(ContentHash id) => PostgresFaults.Fenced(id, _system.Store);
 
-    /// <summary>Plan of a commit: its additions, the objects that it is about, and what to do when it is stored. The last addition carries a mark.</summary>
-    private sealed record Plan(IReadOnlyList<Addition> Additions, IReadOnlyList<ContentHash> Objects, Action Stored);
+    // Helpers for reading
 
-    // A commit is prepared anew for each try. It may be refused because another node was faster: preparing then finds out whether the object is still ours.
-    // It may also have taken effect, and only the answer was lost.
-    private void Commit(Func<Plan> prepare)
+    private Head HeadOf(ContentHash id)
     {
-        long started = Stopwatch.GetTimestamp();
-        var pause = Streams.FirstPause;
-        for (int conflicts = 0; ;)
+        if (_states.Find(id) is { } state) lock (state) if (IsHeld(state)) return state.Head;
+        return Stands(id).Head;
+    }
+
+    // What is held was true when it was read, and stays true until somebody else acquires the object: the next write tells.
+    private bool IsHeld(StreamState state) => _held.TryGetValue(state.Id, out var epoch) && state.Head.Epoch == epoch.Number;
+
+    /// <summary>An object's last event, and how the object stands by it; of what is held, from memory.</summary>
+    private (long Last, Head Head) Stands(ContentHash id)
+    {
+        if (_states.Find(id) is { } state) lock (state) if (IsHeld(state)) return (state.Last, state.Head);
+        for (int attempt = 0; ; attempt++)
         {
-            var plan = prepare();
-            if (plan.Additions.Count == 0) return;
-            bool isOutdated = plan.Additions.Any(_table.IsOutdated);
-            var failure = isOutdated ? new InvalidOperationException("other nodes keep writing settings") : _streams.Write(plan.Additions);
-            if (failure is null || IsStored(plan.Additions[^1]))
-            {
-                plan.Stored();
-                return;
-            }
-            if (!plan.Additions.Any(a => _streams.Last(a.Stream) >= a.Sequence)) _streams.Pause(failure, started, ref pause);
-            else if (++conflicts > ConflictsMax) throw _streams.From(failure);
-            foreach (var id in plan.Objects) _states.Forget(id);
-            _table.Refresh();
+            long last = _streams.Last(Index(id));
+            if (last == 0) return (0, Head.Of(0));
+            var events = _streams.Read(Index(id), last, last).Events;
+            if (events.Count == 0) return (last, Head.Of(_streams.Last(Payloads(id))));   // dropped
+            if (IndexEvents.ReadHead(id, Index(id), events[0]) is { } head) return (last, head);
+            if (attempt > 0)
+                throw PostgresFaults.Of(JournalFault.Corrupt, _system.Store, $"how object {id} stands cannot be read, although it was written anew");
+            Repair(id, NoneKnown);
         }
     }
 
-    private bool IsStored(Addition addition) =>
-        _streams.Read(addition.Stream, addition.Sequence, addition.Sequence).Events is [var e] && e.Bytes.AsSpan().SequenceEqual(addition.Events[0].Bytes);
+    private IndexLog ReadLog(ContentHash id)
+    {
+        string stream = Index(id);
+        var (events, last) = _streams.Read(stream);
+        var log = new IndexLog(id, events.Count == 0 && last > 0 ? _streams.Last(Payloads(id)) : 0) { Last = last };
+        foreach (var e in events) IndexEvents.ReadInto(log, stream, e);
+        return log;
+    }
 
-    /// <inheritdoc/>
-    public void Drop(ContentHash objectId)
+    private static StreamState StateOf(IndexLog log, IEnumerable<(long Place, IndexedEntry Entry)> intact)
+    {
+        var state = new StreamState(log.ObjectId, log.Last, log.Head);
+        var payloads = new Dictionary<long, long>();
+        foreach (var row in log.Rows) payloads[row.Place] = row.Payload;
+        foreach (var (place, entry) in intact) state.Add(entry.Header, place, payloads[place]);
+        return state;
+    }
+
+    /// <summary>The object with its names as it is now.</summary>
+    private StreamState Latest(ContentHash id)
+    {
+        if (_states.Find(id) is { } known)
+        {
+            bool isHeld;
+            lock (known) isHeld = IsHeld(known);
+            if (isHeld || _streams.Last(Index(id)) == known.Last) return known;
+        }
+        for (int attempt = 0; ; attempt++)
+        {
+            var log = ReadLog(id);
+            var scan = log.Scan();
+            var state = StateOf(log, scan.Walk(log.Usable));
+            if (scan.NeedsRepair && attempt == 0)
+            {
+                Repair(id, NoneKnown);
+                continue;
+            }
+            _states.Keep(state);
+            return state;
+        }
+    }
+
+    private IEnumerable<Numbered> AllPayloads(ContentHash id, long upTo)
+    {
+        for (long from = 1; from <= upTo; from += EventsAtOnce)
+            foreach (var e in _streams.Read(Payloads(id), from, Math.Min(upTo, from + EventsAtOnce - 1)).Events) yield return e;
+    }
+
+    private static string? PayloadFault(long number, IndexedEntry entry, long checksum, byte[] body)
+    {
+        if (RecordCode.PayloadChecksum(number, entry.Header.Hash.ToBytes(), body) != checksum) return "the payload does not match its checksum";
+        if (!LiteralReader.TryRead(body, out var literal, out var why)) return $"the payload cannot be read ({why.Detail})";
+        return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
+    }
+
+    // Repair. An event cannot be removed from a stream, so a further event lists the damaged records that readers must ignore.
+
+    private List<QuarantinedRecord> Repair(ContentHash objectId, IReadOnlyDictionary<long, string> damaged)
     {
         lock (_writing)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            if (!_held.ContainsKey(objectId) && _streams.Last(Index(objectId)) == 0) return;
-            long index = 0, payloads = 0;
-            Commit(() =>
+            var quarantined = new List<QuarantinedRecord>();
+            _committer.Commit(() =>
             {
-                var epoch = EpochFor(objectId, Epoch.OfTheProcess);
-                var (last, head) = Stands(objectId);
-                if (head.Epoch != epoch.Number) throw Fenced(objectId);
-                (index, payloads) = (last + 1, head.Payloads + 1);
-                var quarantined = _table.Rows(QuarantineKey(objectId)).Select(r => new SharedTable.Change(r.Key, null));
-                SharedTable.Change[] changes = [new(ObjectKey(objectId), null), .. quarantined];
-                var table = _table.Prepare(changes);
-                var endOfPayloads = new Addition(Payloads(objectId), payloads, [new(IndexEvents.Dropped, [])]);
-                var endOfIndex = Event(objectId, index, IndexEvents.Dropped, Head.Of(payloads) with { Epoch = index, Mark = NewMark() });
-                return new([endOfPayloads, endOfIndex, table], [objectId], () => _table.Stored(table, changes));
+                quarantined.Clear();
+                return Condemn(objectId, damaged, quarantined);
             });
-            _held.TryRemove(objectId, out _);
-            _states.Forget(objectId);
-            _streams.Delete(Index(objectId), index);
-            _streams.Delete(Payloads(objectId), payloads);
+            JournalMetrics.Quarantined(quarantined.Count);
+            QuarantineSummary.Log(quarantined, _streams.Outage.Tell);
+            return quarantined;
         }
     }
 
-    private static string ObjectKey(ContentHash id) => ObjectPrefix + id;
+    private CommitPlan Condemn(ContentHash id, IReadOnlyDictionary<long, string> damaged, List<QuarantinedRecord> quarantined)
+    {
+        var log = ReadLog(id);
+        var scan = log.Scan(damaged);
+        var state = StateOf(log, scan.Walk(log.Usable));
+        if (!scan.NeedsRepair) return new([], [], () => { });   // dropped meanwhile, or somebody else has seen to it
+        foreach (var condemned in scan.Found) quarantined.Add(new(id, condemned.Entry, condemned.Reason));
+        if (scan.Missing > 0) quarantined.Add(new(id, null, $"{scan.Missing} records are missing"));
 
-    private static string QuarantineKey(ContentHash id) => $"{QuarantinePrefix}{id}/";
+        // A writer elsewhere has in memory what does not count any more: it is fenced. A writer here learns by its own reading.
+        bool isHeld = _held.TryGetValue(id, out var epoch) && (log.Head.Epoch == epoch.Number || !log.IsTrusted);
+        var head = new Head(
+            Epoch: isHeld ? epoch.Number : log.Last + 1,
+            Entries: scan.Intact,
+            Next: Math.Max(log.Head.Next, log.Rows.Select(r => r.Place + 1).DefaultIfEmpty().Max()),
+            Bytes: BytesOf(id, log, state),
+            Payloads: Math.Max(log.Head.Payloads, _streams.Last(Payloads(id))),
+            Frontier: scan.Frontier,
+            Mark: NewMark());
+        var changes = QuarantineRows.ChangesToAdd(id, log.Last + 1, quarantined);
+        var table = changes.Length > 0 ? _table.Prepare(changes) : null;
+        var condemnation = Event(id, log.Last + 1, IndexEvents.Condemned, head, [.. scan.Found.Select(f => f.Place)]);
+        return new(table is null ? [condemnation] : [table, condemnation], [id], () =>
+        {
+            if (table is not null) _table.Stored(table, changes);
+            state.Advance(log.Last + 1, head);
+            _states.Keep(state);
+        });
+    }
+
+    // What is left has to be looked at for it; damage is rare.
+    private long BytesOf(ContentHash id, IndexLog log, StreamState state)
+    {
+        var numbers = state.Names.Values.Select(n => n.Number).ToHashSet();
+        long bytes = log.Usable.Where(r => numbers.Contains(r.Place)).Sum(r => (long)r.Prev.Length + r.Tags.Length + JournalEntry.OverheadBytes);
+        foreach (var e in AllPayloads(id, log.Head.Payloads))
+            bytes += PayloadEvents.Read(e).Where(p => numbers.Contains(p.Key)).Sum(p => (long)p.Value.Body.Length);
+        return bytes;
+    }
+
+    // Other helpers
+
+    private void RewriteSqlite()
+    {
+        try
+        {
+            using var connection = new SqliteConnection(_settings.Config.GetString(_settings.Plugin + ".connection-string"));
+            connection.Open();
+            using var command = connection.CreateCommand();
+            command.CommandText = "VACUUM; PRAGMA wal_checkpoint(TRUNCATE)";
+            if (command.ExecuteScalar() is not 0L)
+                throw JournalFaults.Of(JournalFault.Locked, _system.Store, "its log cannot be emptied while somebody reads it");
+        }
+        catch (Exception failure) when (failure is SqliteException or ArgumentException)   // the latter for a connection string of another driver
+        {
+            throw _streams.From(failure);
+        }
+    }
+
+    private string Index(ContentHash id) => $"{_settings.Prefix}-o-{id}";
+
+    private string Payloads(ContentHash id) => $"{_settings.Prefix}-p-{id}";
+
+    private static string ObjectKey(ContentHash id) => ObjectPrefix + id;
 
     private static long NewMark()
     {
@@ -270,21 +559,10 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuar
         return BinaryPrimitives.ReadInt64BigEndian(mark);
     }
 
-    /// <summary>Ends the journal's actor system. Who waits for the database gives up.</summary>
-    public void Dispose()
-    {
-        _streams.Close();
-        lock (_writing)
-        {
-            if (_disposed) return;
-            _disposed = true;
-            _streams.Outage.Leave();
-            _system.Dispose();
-        }
-    }
-
-    private const int SchemaVersion = 1, ConflictsMax = 100;
+    private const int SchemaVersion = 1;
     private const int AmongBits = 24;
+    private const int ReadsAtOnce = 8, EventsAtOnce = 100;
     private const string LookedKey = "looked";   // never there: removing it is a write that changes nothing
-    private const string VersionKey = "version", SettingPrefix = "s/", ObjectPrefix = "o/", QuarantinePrefix = "q/";
+    private const string VersionKey = "version", ObjectPrefix = "o/";
+    private static readonly IReadOnlyDictionary<long, string> NoneKnown = new Dictionary<long, string>();
 }

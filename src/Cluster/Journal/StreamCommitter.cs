@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Cluster.Journal;
+
+/// <summary>One attempt at a commit.</summary>
+/// <param name="Additions">The events to write in one transaction. The last addition contains a random mark, which identifies the attempt.</param>
+/// <param name="Objects">The objects whose cached states are discarded if the attempt fails.</param>
+/// <param name="Stored">Runs after the events have been stored.</param>
+internal sealed record CommitPlan(IReadOnlyList<Addition> Additions, IReadOnlyList<ContentHash> Objects, Action Stored);
+
+/// <summary>Retry loop that writes each commit of an <see cref="AkkaPersistenceJournal"/>, with optimistic concurrency.</summary>
+internal sealed class StreamCommitter(Streams streams, SharedTable table, StreamStates states)
+{
+    /// <summary>Prepares and writes a commit, and repeats both after a conflict or a transient failure.</summary>
+    /// <remarks>
+    /// The database refuses a commit if another node has written first. The next call of <paramref name="prepare"/> then finds out whether this node
+    /// still owns the object. A write that reports a failure may also have succeeded with only the response lost, so its last addition is read back.
+    /// </remarks>
+    internal void Commit(Func<CommitPlan> prepare)
+    {
+        long started = Stopwatch.GetTimestamp();
+        var pause = Streams.FirstPause;
+        for (int conflicts = 0; ;)
+        {
+            var plan = prepare();
+            if (plan.Additions.Count == 0) return;
+            bool isOutdated = plan.Additions.Any(table.IsOutdated);
+            var failure = isOutdated ? new InvalidOperationException("other nodes keep writing settings") : streams.Write(plan.Additions);
+            if (failure is null || IsStored(plan.Additions[^1]))
+            {
+                plan.Stored();
+                return;
+            }
+            if (!plan.Additions.Any(a => streams.Last(a.Stream) >= a.Sequence)) streams.Pause(failure, started, ref pause);
+            else if (++conflicts > ConflictsMax) throw streams.From(failure);
+            foreach (var id in plan.Objects) states.Forget(id);
+            table.Refresh();
+        }
+    }
+
+    /// <summary>Commits changes of the shared table.</summary>
+    internal void Put(params IReadOnlyList<SharedTable.Change> changes) => Commit(() =>
+    {
+        var addition = table.Prepare(changes);
+        return new([addition], [], () => table.Stored(addition, changes));
+    });
+
+    /// <summary>Commits one row of the shared table. A null value removes the row.</summary>
+    internal void Put(string key, byte[]? value) => Put(new SharedTable.Change(key, value));
+
+    private bool IsStored(Addition addition) =>
+        streams.Read(addition.Stream, addition.Sequence, addition.Sequence).Events is [var e] && e.Bytes.AsSpan().SequenceEqual(addition.Events[0].Bytes);
+
+    private const int ConflictsMax = 100;
+}

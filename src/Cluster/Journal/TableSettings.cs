@@ -1,0 +1,49 @@
+namespace Hhs.Cluster.Journal;
+
+/// <summary>Settings that all nodes of the store share, stored as rows of the <see cref="SharedTable"/>.</summary>
+internal sealed class TableSettings(SharedTable table, StreamCommitter committer)
+{
+    /// <summary>Reads the current value of a setting. Returns false if the setting does not exist.</summary>
+    internal bool TryGet(string name, out ReadOnlyMemory<byte> value)
+    {
+        table.Refresh();
+        byte[]? bytes = table.Find(SettingPrefix + name);
+        value = bytes;
+        return bytes is not null;
+    }
+
+    /// <summary>Stores a setting. A null value removes the setting.</summary>
+    internal void Put(string name, ReadOnlyMemory<byte>? value) => committer.Put(SettingPrefix + name, value?.ToArray());
+
+    /// <summary>Returns the current settings whose names start with a prefix.</summary>
+    internal IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> List(string prefix)
+    {
+        table.Refresh();
+        return [.. table.Rows(SettingPrefix + prefix).Select(r => new KeyValuePair<string, ReadOnlyMemory<byte>>(r.Key[SettingPrefix.Length..], r.Value))];
+    }
+
+    /// <summary>Replaces a setting atomically if it still has the value <paramref name="before"/>. Returns false otherwise.</summary>
+    internal bool TryReplace(string name, byte[]? before, byte[] value)
+    {
+        SharedTable.Change[] changes = [new(SettingPrefix + name, value)];
+        bool isStored = false;
+        table.Refresh();
+        committer.Commit(() =>
+        {
+            // Prepared before the comparison: a change that comes in between has taken the event's number.
+            var addition = table.Prepare(changes);
+            byte[]? now = table.Find(SettingPrefix + name);
+            bool isAsBefore = before is null
+                ? now is null
+                : now is not null && now.AsSpan().SequenceEqual(before);
+            return new(isAsBefore ? [addition] : [], [], () =>
+            {
+                isStored = true;
+                table.Stored(addition, changes);
+            });
+        });
+        return isStored;
+    }
+
+    private const string SettingPrefix = "s/";
+}
