@@ -9,33 +9,38 @@ using Hhs.Cluster.Singletons;
 
 namespace Hhs.Cluster;
 
-/// <summary>A node that is one of several of an operator, which act as one peer.</summary>
+/// <summary>Entry point for running several nodes of one operator as an Akka.NET cluster that acts as one peer.</summary>
 /// <remarks>
-/// They have one identity and one store (<see cref="HhsSettings.Identity"/>; PostgreSQL, or <see cref="HhsSettings.Store"/>); each object is at one node at
-/// a time, and peers and the host app use any node for all objects. With <see cref="HhsSettings.Relay"/>, which is the same at all of them, they are one relay:
-/// what it hosts, for whom and how long is decided at one node. Source: docs/decisions.md.
+/// The nodes share one identity (<see cref="HhsSettings.Identity"/>) and one store (PostgreSQL, or <see cref="HhsSettings.Store"/>).
+/// Each object runs on one node at a time, but peers and the host app can reach every object through any node.
+/// If all nodes have the same <see cref="HhsSettings.Relay"/> settings, they form one relay.
+/// A single node then decides which objects the relay hosts, for which users and for how long. Source: docs/decisions.md.
 /// </remarks>
 public static class ClusterNode
 {
-    /// <summary>cluster.conf, with the defaults of the parts of Akka that it configures. For an actor system, take <see cref="Configure"/>.</summary>
+    /// <summary>
+    /// The default configuration: cluster.conf and the defaults of the Akka modules that it uses. To create an actor system, use <see cref="Configure"/>.
+    /// </summary>
     public static Config Reference => ClusterConfiguration.Reference;
 
-    /// <summary>The configuration of an actor system in which a node of a cluster is to run, with the defaults of all keys.</summary>
+    /// <summary>Builds the configuration for the actor system of a cluster node, including the defaults of all keys.</summary>
     /// <remarks>
-    /// For <c>ActorSystem.Create(name, config)</c> or <c>BootstrapSetup.Create().WithConfig(config)</c>. No other Setup is needed.
-    /// With <c>hhs.cluster.tls</c>, the nodes talk under TLS, and let in only nodes that the authority of that section vouches for.
-    /// The certificates are read by the time this returns.
+    /// Pass the result to <c>ActorSystem.Create(name, config)</c> or <c>BootstrapSetup.Create().WithConfig(config)</c>. No other Setup is needed.
+    /// If <c>hhs.cluster.tls</c> is set, the nodes use TLS, and accept only nodes with a certificate from the authority in that section.
+    /// This method reads and checks the certificates.
     /// </remarks>
-    /// <param name="own">Where the cluster is: <c>hhs.cluster.listen</c> and <c>seeds</c>, or <c>akka.remote</c> and <c>akka.cluster.seed-nodes</c>.</param>
-    /// <param name="system">What the actor systems of all nodes are called.</param>
+    /// <param name="own">
+    /// Your configuration with the cluster's addresses: <c>hhs.cluster.listen</c> and <c>seeds</c>, or <c>akka.remote</c> and <c>akka.cluster.seed-nodes</c>.
+    /// </param>
+    /// <param name="system">The name of the actor system, which must be the same on all nodes.</param>
     /// <exception cref="ConfigurationException">
-    /// A key of <c>hhs.cluster</c> is unknown, a certificate cannot be used, or a seed node's scheme does not match whether there is TLS.
+    /// A key of <c>hhs.cluster</c> is unknown, a certificate cannot be used, or a seed node's scheme does not match the TLS setting.
     /// </exception>
     public static Config Configure(Config own, string system = "hhs") => ClusterConfiguration.Of(own, Reference.WithFallback(HhsSettings.Reference), system);
 
-    /// <summary>The same settings for a node whose objects are spread over the cluster of its actor system.</summary>
-    /// <remarks>The system's configuration is to be made by <see cref="Configure"/>. One such node a system.</remarks>
-    /// <exception cref="ConfigurationException">There is no store to share, or no identity.</exception>
+    /// <summary>Returns a copy of the settings for a node that shards its objects across the cluster of its actor system.</summary>
+    /// <remarks>Build the actor system's configuration with <see cref="Configure"/>. An actor system can run only one such node.</remarks>
+    /// <exception cref="ConfigurationException">The store cannot be shared between nodes, or no identity is set.</exception>
     public static HhsSettings Join(HhsSettings settings)
     {
         if (settings.Store is null && settings.Journal is { Provider: JournalProvider.AkkaPersistence, IsShared: false })
@@ -59,17 +64,21 @@ public static class ClusterNode
         };
     }
 
-    /// <summary>Starts such a node in an actor system of its own, named hhs; answers once it listens.</summary>
-    /// <param name="settings">How it runs, with a store and an identity.</param>
-    /// <param name="config">Where the cluster is: <c>hhs.cluster.listen</c> and <c>seeds</c>, or <c>akka.remote</c> and <c>akka.cluster.seed-nodes</c>.</param>
-    /// <exception cref="ConfigurationException">There is no store to share, or no identity, or <see cref="Configure"/> refuses the configuration.</exception>
+    /// <summary>Starts a cluster node in its own actor system, named <c>hhs</c>. Completes when the node is listening.</summary>
+    /// <param name="settings">The node's settings, which must have a shared store and an identity.</param>
+    /// <param name="config">
+    /// The configuration with the cluster's addresses: <c>hhs.cluster.listen</c> and <c>seeds</c>, or <c>akka.remote</c> and <c>akka.cluster.seed-nodes</c>.
+    /// </param>
+    /// <exception cref="ConfigurationException">
+    /// The store cannot be shared, no identity is set, or <see cref="Configure"/> refuses the configuration.
+    /// </exception>
     /// <remarks>
-    /// Disposing of the node leaves the cluster: its objects are handed over first. When the others put it out, its actor system ends by itself
-    /// (<see cref="ActorSystem.WhenTerminated"/>).
+    /// Disposing of the node hands its objects over and leaves the cluster.
+    /// If the other nodes remove this node, its actor system terminates by itself (<see cref="ActorSystem.WhenTerminated"/>).
     /// </remarks>
     public static Task<HhsNode> StartAsync(HhsSettings settings, Config config) =>
         HhsNode.StartAsync(Join(settings), Configure(RememberedEntities.Below(config, settings.Journal)));
 
-    /// <summary>Whether a configuration says that its node is one of a cluster: <c>hhs.cluster.listen</c>.</summary>
+    /// <summary>Returns true if a configuration sets <c>hhs.cluster.listen</c>, which makes the node part of a cluster.</summary>
     public static bool IsConfigured(Config config) => ClusterSettings.Names(config.WithFallback(Reference));
 }

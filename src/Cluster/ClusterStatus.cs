@@ -7,29 +7,29 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster;
 
-/// <summary>A node of the cluster, as another one sees it.</summary>
-/// <param name="Address">Where it is, for the others.</param>
-/// <param name="Uid">Tells this life of the process from others at the address.</param>
-/// <param name="Status">How far it has come: Joining, WeaklyUp, Up, Leaving, Exiting, Down.</param>
-/// <param name="Roles">As configured.</param>
-/// <param name="Reachable">Whether it is heard.</param>
-/// <param name="Shards">Parts of the objects that are there; null if it was not told in time.</param>
-/// <param name="Objects">Objects that are there; null if it was not told in time.</param>
+/// <summary>A cluster member, as the reporting node sees it.</summary>
+/// <param name="Address">The address at which the other nodes reach the member.</param>
+/// <param name="Uid">The id that distinguishes this process from earlier processes at the same address.</param>
+/// <param name="Status">The membership state: Joining, WeaklyUp, Up, Leaving, Exiting or Down.</param>
+/// <param name="Roles">The member's configured roles.</param>
+/// <param name="Reachable">False if the failure detector considers the member unreachable.</param>
+/// <param name="Shards">The number of shards on the member, or null if it did not respond in time.</param>
+/// <param name="Objects">The number of objects on the member, or null if it did not respond in time.</param>
 [EditorBrowsable(Never)]
 public sealed record ClusterMember(Address Address, long Uid, MemberStatus Status, IReadOnlyList<string> Roles, bool Reachable, int? Shards, int? Objects);
 
 /// <summary>State of the cluster, as one of its nodes sees it.</summary>
-/// <param name="Self">That node.</param>
-/// <param name="Members">All nodes, the oldest first.</param>
-/// <param name="Leader">The node that lets others in and out; null while there is none.</param>
-/// <param name="Oldest">The node that runs what must run once; null while none is up.</param>
+/// <param name="Self">The address of the reporting node.</param>
+/// <param name="Members">All members, with the oldest first.</param>
+/// <param name="Leader">The node that admits and removes members, or null if there is no leader.</param>
+/// <param name="Oldest">The node that runs the cluster singletons, or null if no node is up.</param>
 [EditorBrowsable(Never)] public sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Members, Address? Leader, Address? Oldest)
 {
-    /// <summary>How far this node itself has come; <see cref="MemberStatus.Removed"/> if it is not a member.</summary>
+    /// <summary>The membership state of the reporting node. <see cref="MemberStatus.Removed"/> if that node is not a member.</summary>
     public MemberStatus SelfStatus => Members.FirstOrDefault(m => m.Address.Equals(Self))?.Status ?? MemberStatus.Removed;
 
-    /// <summary>Asks how the cluster of an actor system stands.</summary>
-    /// <remarks>Answers within a few seconds. Nodes that did not say in time what they have are listed without it.</remarks>
+    /// <summary>Queries the state of an actor system's cluster.</summary>
+    /// <remarks>Completes within a few seconds. Members that do not respond in time are listed without shard and object counts.</remarks>
     public static async Task<ClusterStatus> OfAsync(ActorSystem system)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
@@ -44,8 +44,8 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
         return new(cluster.SelfAddress, members, state.Leader, members.FirstOrDefault(m => m.Status is MemberStatus.Up or MemberStatus.Leaving)?.Address);
     }
 
-    /// <summary>Asks which objects are at the node of an actor system.</summary>
-    /// <exception cref="AskTimeoutException">Its region did not say in time.</exception>
+    /// <summary>Returns the ids of the objects that currently run on an actor system's node.</summary>
+    /// <exception cref="AskTimeoutException">The node's shard region did not respond in time.</exception>
     public static async Task<IReadOnlyList<ContentHash>> ObjectsHereAsync(ActorSystem system)
     {
         var region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType);
@@ -53,7 +53,7 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
         return [.. here.Shards.SelectMany(s => s.EntityIds).Select(ObjectMessageExtractor.IdOf).Order()];
     }
 
-    // Each node's region is asked by itself: the coordinator would wait for the slowest, and is away now and then.
+    // Queries each node's shard region directly, because the coordinator would wait for the slowest node and is sometimes unavailable.
     private static async Task<IImmutableDictionary<string, int>?> StatsAsync(ActorSystem system, Address node)
     {
         string region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType).Path.ToStringWithoutAddress();

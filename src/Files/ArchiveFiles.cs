@@ -6,17 +6,17 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Files;
 
-/// <summary>Objects with their logs in one file, to be carried from one store to another.</summary>
+/// <summary>Archive export and import: copies objects with their full history from one store to another through a single file.</summary>
 public static class ArchiveFiles
 {
-    /// <summary>Writes all entries of some objects, and of those by which they are judged, into a file.</summary>
-    /// <remarks>It takes the place of one that is there once it is complete. Their attachments go along, as far as they are here.</remarks>
-    /// <param name="node">The node that has them.</param>
-    /// <param name="objects">Their ids.</param>
-    /// <param name="path">The file.</param>
-    /// <param name="progress">Told how many entries are written.</param>
-    /// <param name="cancel">Ends it; no file is left.</param>
-    /// <exception cref="Hhs.Actors.Journal.JournalException">One of them is not here.</exception>
+    /// <summary>Writes an archive with all entries of the given objects and of the objects that they depend on, such as their permissions objects.</summary>
+    /// <remarks>An existing file is replaced only after the archive is complete. Attachments are included as far as this node stores them.</remarks>
+    /// <param name="node">The node that stores the objects.</param>
+    /// <param name="objects">The ids of the objects.</param>
+    /// <param name="path">The path of the archive.</param>
+    /// <param name="progress">Receives the number of entries written so far.</param>
+    /// <param name="cancel">Cancels the export. No partial file remains.</param>
+    /// <exception cref="Hhs.Actors.Journal.JournalException">The node does not store one of the objects.</exception>
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
     public static Task<ArchiveReport> ExportArchiveAsync(
         this HhsNode node,
@@ -26,13 +26,13 @@ public static class ArchiveFiles
         CancellationToken cancel = default) =>
         ExportArchiveAsync(node, objects, path, withAttachments: true, progress, cancel);
 
-    /// <summary>The same, with or without the attachments that the objects name.</summary>
-    /// <param name="node">The node that has them.</param>
-    /// <param name="objects">Their ids.</param>
-    /// <param name="path">The file.</param>
-    /// <param name="withAttachments">Whether attachments go along, as far as they are here.</param>
-    /// <param name="progress">Told how many entries are written.</param>
-    /// <param name="cancel">Ends it; no file is left.</param>
+    /// <summary>Writes an archive of the given objects and of the objects that they depend on, with or without their attachments.</summary>
+    /// <param name="node">The node that stores the objects.</param>
+    /// <param name="objects">The ids of the objects.</param>
+    /// <param name="path">The path of the archive.</param>
+    /// <param name="withAttachments">True to include the attachments, as far as this node stores them.</param>
+    /// <param name="progress">Receives the number of entries written so far.</param>
+    /// <param name="cancel">Cancels the export. No partial file remains.</param>
     public static Task<ArchiveReport> ExportArchiveAsync(
         this HhsNode node,
         IReadOnlyList<ContentHash> objects,
@@ -41,7 +41,9 @@ public static class ArchiveFiles
         IProgress<long>? progress = null,
         CancellationToken cancel = default) => ExportCheckedAsync(node, objects, path, withAttachments, progress, check: null, cancel);
 
-    /// <summary>The same with a check of the complete draft. If the check throws, no file is written or replaced.</summary>
+    /// <summary>
+    /// Writes an archive, and calls <paramref name="check"/> when the temporary file is complete. If the check throws, no file is written or replaced.
+    /// </summary>
     internal static Task<ArchiveReport> ExportCheckedAsync(
         HhsNode node,
         IReadOnlyList<ContentHash> objects,
@@ -58,14 +60,14 @@ public static class ArchiveFiles
         return report;
     }), cancel);
 
-    /// <summary>Takes the objects of an archive.</summary>
+    /// <summary>Imports the objects of an archive into a node.</summary>
     /// <remarks>
-    /// Each entry is checked and judged as if a peer had sent it. The same archive can be taken up after a stop: entries that are here are passed over.
+    /// Each entry is validated as if a peer had sent it. You can repeat an interrupted import, because entries that are already stored are skipped.
     /// </remarks>
-    /// <param name="node">The node that is to have them.</param>
-    /// <param name="path">The archive.</param>
-    /// <param name="progress">Told how many entries have been read.</param>
-    /// <param name="cancel">Stops it; the answer says what is stored.</param>
+    /// <param name="node">The node that receives the objects.</param>
+    /// <param name="path">The path of the archive.</param>
+    /// <param name="progress">Receives the number of entries read so far.</param>
+    /// <param name="cancel">Stops the import. The report then lists the objects stored so far.</param>
     public static Task<ArchiveReport> ImportArchiveAsync(
         this HhsNode node,
         string path,
@@ -76,7 +78,7 @@ public static class ArchiveFiles
         await using (file.ConfigureAwait(false)) return await new ArchiveImport(node, node.Journal, file, progress, cancel).ReadAsync().ConfigureAwait(false);
     }, CancellationToken.None);
 
-    /// <summary>Whether a file is an archive, by how it begins.</summary>
+    /// <summary>Returns true if a file begins like an archive. The rest of the file is not checked.</summary>
     public static bool IsArchive(string path)
     {
         try

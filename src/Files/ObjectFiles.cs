@@ -14,18 +14,18 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Files;
 
-/// <summary>Files that people have, into objects and out of them again.</summary>
+/// <summary>Imports CSV, JSON and spreadsheet files into objects, and exports objects as files.</summary>
 public static class ObjectFiles
 {
-    /// <summary>Puts the rows of a file into a map, a set or a log: a row becomes an item, an element or a record.</summary>
-    /// <remarks>The same file again changes nothing.</remarks>
-    /// <param name="target">The object; of a map, the record under it.</param>
-    /// <param name="path">CSV, TSV, JSON, JSON Lines or a workbook.</param>
-    /// <param name="options">What decides where the file can be read in more than one way.</param>
-    /// <param name="progress">Told how many rows have been taken up.</param>
-    /// <param name="cancel">Stops it between two writes.</param>
-    /// <exception cref="ImportException">The file cannot be taken, or not without an option. Nothing is written.</exception>
-    /// <exception cref="ImportStoppedException">It was cancelled, or a write was refused. What is stored is in its report.</exception>
+    /// <summary>Imports the rows of a file as the items of a map, the elements of a set or the records of a log.</summary>
+    /// <remarks>Importing the same file again changes nothing.</remarks>
+    /// <param name="target">The object to write to. For a map, pass the record that stores the map.</param>
+    /// <param name="path">The path of a CSV, TSV, JSON or JSON Lines file, or of a workbook.</param>
+    /// <param name="options">Options that decide how an ambiguous file is read.</param>
+    /// <param name="progress">Receives the number of rows processed so far.</param>
+    /// <param name="cancel">Stops the import between two writes.</param>
+    /// <exception cref="ImportException">The file cannot be imported, or it needs an option. Nothing has been written.</exception>
+    /// <exception cref="ImportStoppedException">The import was cancelled, or a write was refused. The exception's report counts the stored rows.</exception>
     public static Task<ImportReport> ImportAsync(
         this ObjectHandle target,
         string path,
@@ -35,11 +35,11 @@ public static class ObjectFiles
         ImportAsync(target, null, null, SourceFile.At(path), options ?? new(), progress, cancel);
 
     /// <summary>
-    /// Puts the rows of a file into a map, one item each:
-    /// see <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.
+    /// Imports each row of a file as an item of a map.
+    /// See <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.
     /// </summary>
     /// <remarks>
-    /// Columns are properties by their names in JSON, whatever their case and blanks. A row that is no <typeparamref name="T"/> is not taken.
+    /// Columns are matched to the JSON names of properties, ignoring case and spaces. A row that is not a valid <typeparamref name="T"/> is rejected.
     /// </remarks>
     public static async Task<ImportReport> ImportAsync<T>(
         this IReplicatedMap<T> target,
@@ -54,11 +54,11 @@ public static class ObjectFiles
     }
 
     /// <summary>
-    /// Puts the rows of a file into a log, one record each:
-    /// see <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.
+    /// Imports each row of a file as a record of a log.
+    /// See <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.
     /// </summary>
     /// <remarks>
-    /// Columns are properties by their names in JSON, whatever their case and blanks. A row that is no <typeparamref name="T"/> is not taken.
+    /// Columns are matched to the JSON names of properties, ignoring case and spaces. A row that is not a valid <typeparamref name="T"/> is rejected.
     /// </remarks>
     public static async Task<ImportReport> ImportAsync<T>(
         this IReplicatedLog<T> target,
@@ -73,20 +73,20 @@ public static class ObjectFiles
     }
 
     /// <summary>
-    /// Writes what a map, a set, a log or a list holds into a file. A text is written as it is.
-    /// Once it is complete, the file takes the place of one that is there.
+    /// Exports the rows of a map, set, log or list to a file, or writes a text object unchanged.
+    /// An existing file is replaced only after the export is complete.
     /// </summary>
-    /// <returns>How many rows it has, or lines.</returns>
-    /// <exception cref="HhsException">The object has neither.</exception>
+    /// <returns>The number of rows, or the number of lines of a text object.</returns>
+    /// <exception cref="HhsException">The object's type has neither rows nor text.</exception>
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
     public static Task<int> ExportAsync(this ObjectHandle source, string path, ExportOptions? options = null, CancellationToken cancel = default) =>
         ExportCheckedAsync(source, path, options, check: null, cancel);
 
-    /// <summary>The same with a check when the draft is complete. If the check throws, no file is written or replaced.</summary>
+    /// <summary>Exports to a file, and calls <paramref name="check"/> after the last row. If the check throws, no file is written or replaced.</summary>
     internal static async Task<int> ExportCheckedAsync(ObjectHandle source, string path, ExportOptions? options, Action? check, CancellationToken cancel)
     {
         var format = FormatOf(Given.NotNull(path), options);
-        // Spreadsheets take a text without a mark for one of another century.
+        // Without a byte order mark, spreadsheets read the file in a legacy code page.
         var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: format is FileFormat.Csv or FileFormat.Tsv && source.TypeId != TextType.Id);
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
         return await WholeFile.WriteAsync(path, isSecret: status.IsPrivate, async file =>
@@ -101,7 +101,7 @@ public static class ObjectFiles
         }).ConfigureAwait(false);
     }
 
-    /// <summary>Writes the items of a map into a file: see <see cref="ExportAsync(ObjectHandle, string, ExportOptions?, CancellationToken)"/>.</summary>
+    /// <summary>Exports the items of a map to a file. See <see cref="ExportAsync(ObjectHandle, string, ExportOptions?, CancellationToken)"/>.</summary>
     public static async Task<int> ExportAsync<T>(
         this IReplicatedMap<T> source,
         string path,
@@ -109,7 +109,7 @@ public static class ObjectFiles
         CancellationToken cancel = default) where T : notnull =>
         await (await source.RecordAsync(cancel).ConfigureAwait(false)).Object.ExportAsync(path, options, cancel).ConfigureAwait(false);
 
-    /// <summary>Writes the records of a log into a file: see <see cref="ExportAsync(ObjectHandle, string, ExportOptions?, CancellationToken)"/>.</summary>
+    /// <summary>Exports the records of a log to a file. See <see cref="ExportAsync(ObjectHandle, string, ExportOptions?, CancellationToken)"/>.</summary>
     public static async Task<int> ExportAsync<T>(
         this IReplicatedLog<T> source,
         string path,
@@ -117,9 +117,9 @@ public static class ObjectFiles
         CancellationToken cancel = default) where T : notnull =>
         await (await source.LogAsync(cancel).ConfigureAwait(false)).Object.ExportAsync(path, options, cancel).ConfigureAwait(false);
 
-    /// <summary>Writes what a map, a set, a log or a list holds as text, and a text as it is.</summary>
-    /// <returns>How many rows there are, or lines.</returns>
-    /// <exception cref="HhsException">The object has neither.</exception>
+    /// <summary>Exports the rows of a map, set, log or list to a text writer, or writes a text object unchanged.</summary>
+    /// <returns>The number of rows, or the number of lines of a text object.</returns>
+    /// <exception cref="HhsException">The object's type has neither rows nor text.</exception>
     public static async Task<int> ExportAsync(this ObjectHandle source, TextWriter to, ExportOptions? options = null, CancellationToken cancel = default)
     {
         options ??= new();
@@ -148,7 +148,7 @@ public static class ObjectFiles
         return text.Count('\n') + (text.Length == 0 || text[^1] == '\n' ? 0 : 1);
     }
 
-    /// <summary>What people call an object of its type.</summary>
+    /// <summary>Returns the short name of an object's type, for use in messages.</summary>
     internal static string KindOf(ObjectHandle of) => TypeRegistry.BuiltIn.Describe(of.TypeId)?.ShortName ?? Reject.Excerpt(of.TypeId);
 
     private static FileFormat FormatOf(string path, ExportOptions? options) => options?.Format ?? Path.GetExtension(path).ToUpperInvariant() switch
@@ -160,7 +160,11 @@ public static class ObjectFiles
         _ => FileFormat.Csv,
     };
 
-    /// <summary>The same for a map that is made once the file has turned out to be one that can be taken, or whose items are of a known type.</summary>
+    /// <summary>Imports the rows of a file. All public overloads call this method.</summary>
+    /// <remarks>
+    /// If <paramref name="target"/> is null, <paramref name="make"/> creates a map after the file has passed its checks.
+    /// <paramref name="type"/> is the app's item type, or null if that is unknown.
+    /// </remarks>
     internal static Task<ImportReport> ImportAsync(
         ObjectHandle? target,
         Func<Task<ObjectHandle>>? make,
@@ -191,7 +195,7 @@ public static class ObjectFiles
             }
             await writer.Writes.EndAllAsync().ConfigureAwait(false);
         }
-        catch (Exception cause)   // whatever it is, somebody has to know what is stored
+        catch (Exception cause)   // After any failure, the caller needs to know which rows are stored.
         {
             await writer.Writes.SettleAsync(LastWrites).ConfigureAwait(false);
             throw new ImportStoppedException(writer.Report(source), cause);

@@ -3,22 +3,23 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Files;
 
-/// <summary>A file that is there as a whole or not at all: a full disk or Ctrl-C leaves the one that was there before.</summary>
+/// <summary>Atomic file replacement. After a full disk or Ctrl-C, the previous file is still intact.</summary>
 internal static class WholeFile
 {
-    /// <param name="path">The file.</param>
-    /// <param name="isSecret">Whether a new file is for its owner alone.</param>
-    /// <param name="write">Writes it.</param>
+    /// <summary>Writes a temporary file next to <paramref name="path"/>, and renames it when it is complete.</summary>
+    /// <param name="path">The file to create or replace.</param>
+    /// <param name="isSecret">True if only the owner may access a new file.</param>
+    /// <param name="write">Writes the content.</param>
     public static async Task<T> WriteAsync<T>(string path, bool isSecret, Func<Stream, Task<T>> write)
     {
         RequireFolder(path);
         if (Directory.Exists(path)) throw new IOException($"{path} is a folder: name a file in it");
         GuardedFiles.RequireNoDatabase(path);
-        string real = RealPath.Of(path);   // a link stays
+        string real = RealPath.Of(path);   // Replace the target of a symbolic link, so that the link remains.
         if (IsDevice(path) || !IsPlain(real)) throw new IOException($"{path} is a pipe or a device: name a file, or write to standard output");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite };
         if (isSecret && !OperatingSystem.IsWindows()) options.UnixCreateMode = DraftFile.OwnerOnly;
-        // The new file has the rights of the old one.
+        // The new file gets the Unix permissions of the old file.
         if (File.Exists(real) && !OperatingSystem.IsWindows()) options.UnixCreateMode = File.GetUnixFileMode(real);
         string part = DraftFile.Beside(real);
         try
@@ -36,19 +37,23 @@ internal static class WholeFile
         }
     }
 
-    // Putting a file in the place of /dev/null would take it from the whole machine.
+    // Returns true for a regular or missing file. Replacing a device such as /dev/null would break it for the whole machine.
     private static bool IsPlain(string path)
     {
         if (IsDevice(path)) return false;
         if (!File.Exists(path) || new FileInfo(path).Length > 0) return true;
-        using var there = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);   // to write alone would wait for whoever reads
+        // Opening a pipe for writing only would block until it has a reader.
+        using var there = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
         return there.CanSeek;
     }
 
-    /// <summary>Whether a path leads to a device, or to what this process alone has open. <c>/dev/shm</c> has files.</summary>
+    /// <summary>
+    /// Returns true for paths under <c>/dev</c>, which are devices or this process's own descriptors.
+    /// <c>/dev/shm</c> is exempt, because it holds regular files.
+    /// </summary>
     public static bool IsDevice(string path) => path.StartsWith("/dev/", StringComparison.Ordinal) && !path.StartsWith("/dev/shm/", StringComparison.Ordinal);
 
-    /// <summary>Says which folder is missing. None is made: a stick that is not there has one, too.</summary>
+    /// <summary>Throws if the folder of a path does not exist. The folder is not created, because it may be the mount point of a missing USB drive.</summary>
     public static void RequireFolder(string path)
     {
         if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && !Directory.Exists(folder))

@@ -11,18 +11,22 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>A store in Akka's own journal (Akka.Persistence.Sql, on PostgreSQL or SQLite), for those who run one.</summary>
+/// <summary>Store on top of an Akka.Persistence.Sql journal (PostgreSQL or SQLite), for apps that already run such a journal.</summary>
 /// <remarks>
-/// An object's log is a persistent stream; its payloads are a second one, so that opening the object does not read them. Who writes is decided by
-/// the database, which takes a number of a stream once: acquiring an object appends to its stream, so whoever had it writes, next time,
-/// a number that is taken. A commit goes to the plugin as one request, which Akka.Persistence.Sql makes one transaction.
-/// Akka's journals in general promise that for one stream only, so no other plugin is accepted.
-/// What differs from the other stores: listing objects asks for each that this process does not hold, and the first append to an object, or the first
-/// question whether it has an entry, reads its index; an object that was acquired and never written leaves an event behind.
-/// A persistent actor for each object could not commit two objects together. A commit stream would work with any plugin, for one more write a commit. The
-/// plugin may put several requests into one transaction, so a collision of ours can fail a write of the team's own actors, unless the store has a plugin
-/// section of its own.
-/// Source: docs/decisions.md.
+/// <para>Each object has two persistent streams. The index stream holds its log, and the payload stream is separate so that opening the
+/// object does not read the payloads. Settings, the list of objects and the quarantine are in the <see cref="SharedTable"/>.</para>
+/// <para>The database fences writers, because it accepts each sequence number of a stream only once.
+/// Acquiring an object appends an event to its index stream, so the previous owner's next write uses a number that is already taken.
+/// Within the process, one lock serializes appends, drops and repairs.</para>
+/// <para><see cref="StreamCommitter"/> sends each commit to the plugin as one request, which Akka.Persistence.Sql runs as one transaction.
+/// Other Akka journals guarantee atomicity for only one stream, so no other plugin is accepted.
+/// The plugin may combine several requests in a transaction.
+/// A conflict of this store can therefore fail a write of the app's own actors, unless the store has its own plugin section.</para>
+/// <para>Some costs differ from the other stores. Listing objects needs a query for each object that this process does not own.
+/// The first append to an object, or the first lookup of an entry, reads its whole index.
+/// An object that was acquired but never written leaves an event behind.</para>
+/// <para>Two alternatives were rejected. A persistent actor for each object could not commit two objects atomically.
+/// A separate commit stream would work with any plugin, but would add a write to each commit. Source: docs/decisions.md.</para>
 /// </remarks>
 internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IKeepsPhrase
 {
@@ -39,7 +43,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     private volatile bool _disposed;
 
     /// <summary>Opens the store.</summary>
-    /// <exception cref="JournalException">It cannot be used; the fault says why.</exception>
+    /// <exception cref="JournalException">The store cannot be used. The exception's fault gives the reason.</exception>
     internal AkkaPersistenceJournal(AkkaPersistenceSettings settings)
     {
         _settings = settings;
@@ -162,7 +166,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             AtOnce(ids.Length, i =>
             {
                 var head = HeadOf(ids[i]);
-                objects[i] = head.Next > 0 ? new(ids[i], head.Entries, head.Frontier) : null;   // dropped meanwhile
+                // An object without entries was dropped during the listing.
+                objects[i] = head.Next > 0 ? new(ids[i], head.Entries, head.Frontier) : null;
             });
             return [.. objects.OfType<ObjectSummary>()];
         }
@@ -266,7 +271,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     public IKeyFile? RecoveryKey { get; set; }
 
     /// <inheritdoc/>
-    /// <remarks>PostgreSQL keeps dead rows. Rewriting Akka's table would stop all who use it, so that is left to the operator.</remarks>
+    /// <remarks>PostgreSQL retains dead rows. Rewriting Akka's table would block all its users, so the operator must do that.</remarks>
     public void EraseOldValues()
     {
         Addition? whole = null;
@@ -276,7 +281,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         if (!_settings.IsShared) RewriteSqlite();
     }
 
-    /// <summary>Ends the journal's actor system. Who waits for the database gives up.</summary>
+    /// <summary>Terminates the journal's actor system. Calls that are waiting for the database fail with <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose()
     {
         _streams.Close();
@@ -291,7 +296,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     // Helpers for writing
 
-    // Who has the names keeps them: nothing but the head has changed.
+    // Updates the cached state after an acquisition. The cached entries remain valid, because only the head has changed.
     private void Advance(ContentHash id, long last, Head head)
     {
         if (_states.Find(id) is not { } state) return;
@@ -305,7 +310,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     private Addition Event(ContentHash id, long sequence, string manifest, Head head, IReadOnlyCollection<long>? condemned = null) =>
         new(Index(id), sequence, [IndexEvents.Write(id, new(Index(id), sequence, manifest), head, condemned: condemned)]);
 
-    // What a reader has put there may be older than what was written meanwhile.
+    // Discards outdated states, because a reader can cache a state that is older than the latest write. Returns true if any state was outdated or missing.
     private bool ForgetOutdated(IReadOnlyList<ObjectBatch> batches)
     {
         bool any = false;
@@ -352,7 +357,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         });
     }
 
-    // The table's events have numbers that rise for ever, and a commit brings fewer objects than there is room for below one.
+    // Encodes an object's position in the list of objects. The high bits are the table's sequence number, which always increases.
+    // The low bits are the index within the commit, which adds far fewer objects than those bits can count.
     private byte[] PlaceAmongObjects(int among)
     {
         byte[] place = new byte[sizeof(long)];
@@ -364,7 +370,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     private void AcquireAtOnce(ContentHash[] ids) => AtOnce(ids.Length, i => Acquire(ids[i]));
 
-    // Callers tell a database that is away by its JournalException, which Parallel would wrap.
+    // Runs work in parallel and unwraps the AggregateException, because callers detect a database outage by catching JournalException.
     private static void AtOnce(int count, Action<int> work)
     {
         try
@@ -393,10 +399,12 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         return Stands(id).Head;
     }
 
-    // What is held was true when it was read, and stays true until somebody else acquires the object: the next write tells.
+    // The cached state of an owned object stays current until another node acquires the object. The next write detects that.
     private bool IsHeld(StreamState state) => _held.TryGetValue(state.Id, out var epoch) && state.Head.Epoch == epoch.Number;
 
-    /// <summary>An object's last event, and how the object stands by it; of what is held, from memory.</summary>
+    /// <summary>
+    /// Returns the sequence number of an object's last index event, and the head in that event. Uses the cache if this process owns the object.
+    /// </summary>
     private (long Last, Head Head) Stands(ContentHash id)
     {
         if (_states.Find(id) is { } state) lock (state) if (IsHeld(state)) return (state.Last, state.Head);
@@ -405,7 +413,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             long last = _streams.Last(Index(id));
             if (last == 0) return (0, Head.Of(0));
             var events = _streams.Read(Index(id), last, last).Events;
-            if (events.Count == 0) return (last, Head.Of(_streams.Last(Payloads(id))));   // dropped
+            if (events.Count == 0) return (last, Head.Of(_streams.Last(Payloads(id))));   // The events were deleted, so the object has been dropped.
             if (IndexEvents.ReadHead(id, Index(id), events[0]) is { } head) return (last, head);
             if (attempt > 0)
                 throw PostgresFaults.Of(JournalFault.Corrupt, _system.Store, $"how object {id} stands cannot be read, although it was written anew");
@@ -431,7 +439,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         return state;
     }
 
-    /// <summary>The object with its names as it is now.</summary>
+    /// <summary>Returns an object's current state with the locations of all its entries, from the cache if possible.</summary>
     private StreamState Latest(ContentHash id)
     {
         if (_states.Find(id) is { } known)
@@ -492,11 +500,12 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         var log = ReadLog(id);
         var scan = log.Scan(damaged);
         var state = StateOf(log, scan.Walk(log.Usable));
-        if (!scan.NeedsRepair) return new([], [], () => { });   // dropped meanwhile, or somebody else has seen to it
+        if (!scan.NeedsRepair) return new([], [], () => { });   // The object was dropped meanwhile, or another caller has repaired it.
         foreach (var condemned in scan.Found) quarantined.Add(new(id, condemned.Entry, condemned.Reason));
         if (scan.Missing > 0) quarantined.Add(new(id, null, $"{scan.Missing} records are missing"));
 
-        // A writer elsewhere has in memory what does not count any more: it is fenced. A writer here learns by its own reading.
+        // A writer on another node still has the quarantined entries in memory, so a new epoch fences it.
+        // A writer in this process detects the damage by its own reads.
         bool isHeld = _held.TryGetValue(id, out var epoch) && (log.Head.Epoch == epoch.Number || !log.IsTrusted);
         var head = new Head(
             Epoch: isHeld ? epoch.Number : log.Last + 1,
@@ -517,7 +526,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         });
     }
 
-    // What is left has to be looked at for it; damage is rare.
+    // Recomputes an object's size by reading all remaining payloads. The cost is acceptable, because damage is rare.
     private long BytesOf(ContentHash id, IndexLog log, StreamState state)
     {
         var numbers = state.Names.Values.Select(n => n.Number).ToHashSet();
@@ -540,7 +549,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             if (command.ExecuteScalar() is not 0L)
                 throw JournalFaults.Of(JournalFault.Locked, _system.Store, "its log cannot be emptied while somebody reads it");
         }
-        catch (Exception failure) when (failure is SqliteException or ArgumentException)   // the latter for a connection string of another driver
+        // A connection string for another driver causes an ArgumentException.
+        catch (Exception failure) when (failure is SqliteException or ArgumentException)
         {
             throw _streams.From(failure);
         }
@@ -562,7 +572,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     private const int SchemaVersion = 1;
     private const int AmongBits = 24;
     private const int ReadsAtOnce = 8, EventsAtOnce = 100;
-    private const string LookedKey = "looked";   // never there: removing it is a write that changes nothing
+    private const string LookedKey = "looked";   // This row never exists, so removing it tests write access without changing data.
     private const string VersionKey = "version", ObjectPrefix = "o/";
     private static readonly IReadOnlyDictionary<long, string> NoneKnown = new Dictionary<long, string>();
 }

@@ -3,7 +3,7 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Factory of an <see cref="AkkaPersistenceJournal"/> where the settings ask for one; found by its name.</summary>
+/// <summary>Factory of <see cref="AkkaPersistenceJournal"/>. It is loaded by its type name when the settings select this store.</summary>
 internal sealed class AkkaPersistencePlugin : JournalPlugin
 {
     public override IJournal Open(AkkaPersistenceSettings settings) =>

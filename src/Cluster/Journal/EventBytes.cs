@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Writer of an event's fields: integers big-endian, bytes and texts with a length of four bytes in front.</summary>
+/// <summary>Writer of an event's fields. Integers are big-endian, and byte arrays and strings have a four-byte length prefix.</summary>
 internal sealed class EventWriter
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();
@@ -27,7 +27,7 @@ internal sealed class EventWriter
 
     internal EventWriter Put(string text) => Put(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>A checksum of all so far, with the place that it is for.</summary>
+    /// <summary>Appends a checksum over the event's address and all bytes written so far.</summary>
     internal EventWriter Seal(in EventPlace place) => Put(place.Checksum(_bytes.WrittenSpan));
 
     internal bool IsEmpty => _bytes.WrittenCount == 0;
@@ -35,7 +35,7 @@ internal sealed class EventWriter
     internal byte[] ToArray() => _bytes.WrittenSpan.ToArray();
 }
 
-/// <summary>Reader of what <see cref="EventWriter"/> wrote. What is not there reads as nothing, and <see cref="Failed"/> says so.</summary>
+/// <summary>Reader for the format of <see cref="EventWriter"/>. Reading past the end returns empty values and sets <see cref="Failed"/>.</summary>
 internal ref struct EventReader(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
@@ -45,7 +45,7 @@ internal ref struct EventReader(ReadOnlySpan<byte> bytes)
 
     internal readonly bool IsAtEnd => _at == _bytes.Length;
 
-    /// <summary>How much has been read.</summary>
+    /// <summary>The number of bytes read so far.</summary>
     internal readonly int Position => _at;
 
     internal void Skip(int count) => Take(count);
@@ -56,7 +56,7 @@ internal ref struct EventReader(ReadOnlySpan<byte> bytes)
 
     internal string Text() => Encoding.UTF8.GetString(Bytes());
 
-    /// <summary>Whether a checksum of all so far comes next, and is right.</summary>
+    /// <summary>Reads a checksum, and returns true if it matches the event's address and all preceding bytes.</summary>
     internal bool IsSealed(in EventPlace place)
     {
         long expected = place.Checksum(_bytes[.._at]);
@@ -76,7 +76,7 @@ internal ref struct EventReader(ReadOnlySpan<byte> bytes)
     }
 }
 
-/// <summary>Address of an event. Checksums cover it, so an event in another's place is found out.</summary>
+/// <summary>Address of an event. Checksums include the address, so an event that is stored at the wrong position is detected.</summary>
 internal readonly record struct EventPlace(string Stream, long Sequence, string Manifest)
 {
     internal long Checksum(ReadOnlySpan<byte> bytes)

@@ -4,20 +4,20 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Summary of an object after an event of its stream. Every event carries it, so the last one is enough.</summary>
-/// <param name="Epoch">The number of the event that acquired the object last: whoever wrote that is its writer.</param>
-/// <param name="Entries">Its usable entries.</param>
-/// <param name="Next">The arrival number that its next entry gets.</param>
-/// <param name="Bytes">What it takes in the store.</param>
-/// <param name="Payloads">The number of the last event in its stream of payloads.</param>
-/// <param name="Frontier">Its frontier, if narrow enough to be kept.</param>
-/// <param name="Mark">Random; by it a writer knows its own event again.</param>
+/// <summary>Summary of an object after an event of its index stream. Every event contains a head, so reading the last event is enough.</summary>
+/// <param name="Epoch">The sequence number of the event that last acquired the object. The process that wrote that event owns the object.</param>
+/// <param name="Entries">The number of usable entries.</param>
+/// <param name="Next">The arrival number for the next entry. Arrival numbers count the entries in the order in which they were stored.</param>
+/// <param name="Bytes">The object's size in the store.</param>
+/// <param name="Payloads">The sequence number of the last event in the payload stream.</param>
+/// <param name="Frontier">The object's latest entries, or null if there are too many to store in the head.</param>
+/// <param name="Mark">A random number by which a writer recognizes its own event.</param>
 internal sealed record Head(long Epoch, long Entries, long Next, long Bytes, long Payloads, Position? Frontier, long Mark)
 {
     internal static Head Of(long payloads) => new(0, 0, 0, 0, payloads, Position.Empty, 0);
 }
 
-/// <summary>An index record with the number of the event that has its payload.</summary>
+/// <summary>The index data of one entry, with the sequence number of the event that holds its payload.</summary>
 internal sealed class IndexRecord(long number, byte[] hash, byte[] payloadHash, byte[] prev, byte[] tags, long checksum, long payload) : IIndexRow
 {
     public long Place => number;
@@ -29,11 +29,12 @@ internal sealed class IndexRecord(long number, byte[] hash, byte[] payloadHash, 
     public long Payload => payload;
 }
 
-/// <summary>The events of an object's own stream: bytes of the manifests <c>acquired-1</c>, <c>entries-1</c>, <c>condemned-1</c>, <c>dropped-1</c>.</summary>
+/// <summary>Codec for the events of an object's index stream: <c>acquired-1</c>, <c>entries-1</c>, <c>condemned-1</c> and <c>dropped-1</c>.</summary>
 /// <remarks>
-/// Shape: the head, sealed by a checksum. In an event of entries, records follow, each with a length and a checksum (<see cref="RecordCode"/>).
-/// So one damaged record costs no other. In an event of condemned records, arrival numbers and a checksum follow.
-/// A new shape gets a new manifest, which is read one release before it is written.
+/// Each event starts with the head and its checksum. In <c>entries-1</c>, index records follow.
+/// Each has its own length and checksum (<see cref="RecordCode"/>), so a damaged record does not affect the others.
+/// In <c>condemned-1</c>, the arrival numbers of the quarantined records and a checksum follow.
+/// A new format needs a new manifest, and must be readable one release before it is written.
 /// </remarks>
 internal static class IndexEvents
 {
@@ -61,7 +62,7 @@ internal static class IndexEvents
         return new(place.Manifest, to.Seal(place).ToArray());
     }
 
-    /// <summary>The head of an event; null if it is not to be trusted.</summary>
+    /// <summary>Returns an event's head, or null if the head is damaged or the manifest is unknown.</summary>
     internal static Head? ReadHead(ContentHash objectId, string stream, Numbered e) => ReadHead(objectId, stream, e, out _);
 
     private static Head? ReadHead(ContentHash objectId, string stream, Numbered e, out int length)
@@ -76,14 +77,14 @@ internal static class IndexEvents
         return new(epoch, entries, next, bytes, payloads, known, mark);
     }
 
-    /// <summary>Takes the events of a stream into an object's log.</summary>
+    /// <summary>Parses one event of the index stream and applies it to an <see cref="IndexLog"/>.</summary>
     internal static void ReadInto(IndexLog log, string stream, Numbered e)
     {
         var head = ReadHead(log.ObjectId, stream, e, out int length);
         log.Took(e, head);
         if (e.Manifest == Entries)
         {
-            // The head is of a known length only where it is whole; its fixed part tells, or nothing of the event can be read.
+            // The records start after the head. They can be read despite a damaged head, as long as the head's length field is intact.
             var from = new EventReader(e.Bytes.AsSpan(Math.Min(length, e.Bytes.Length)));
             while (!from.IsAtEnd && !from.Failed) if (ReadRecord(from.Bytes()) is { } record) log.Rows.Add(record);
         }
@@ -103,7 +104,7 @@ internal static class IndexEvents
         long number = from.Number(), payload = from.Number();
         byte[] hash = from.Bytes().ToArray(), payloadHash = from.Bytes().ToArray(), prev = from.Bytes().ToArray(), tags = from.Bytes().ToArray();
         long checksum = from.Number();
-        // Numbers count the entries of a memory-resident list: one that is out of all proportion is no number.
+        // Arrival numbers index an in-memory list, so an implausibly large number counts as damage.
         if (from.Failed || !from.IsAtEnd) return null;
         if (number is < 0 or >= RecordCode.NumbersMax) return null;
         return new(number, hash, payloadHash, prev, tags, checksum, payload);

@@ -3,20 +3,20 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Records of an object's stream, read from its beginning and not checked yet.</summary>
+/// <summary>All records of an object's index stream, before their checksums are verified.</summary>
 internal sealed class IndexLog(ContentHash objectId, long payloads)
 {
     private static readonly Dictionary<long, string> NoneKnown = [];
 
     internal ContentHash ObjectId => objectId;
 
-    /// <summary>The last event; 0 if there never was one.</summary>
+    /// <summary>The sequence number of the last event, or 0 if the stream never had an event.</summary>
     internal long Last { get; set; }
 
-    /// <summary>How the last event says that the object stands; where it cannot be read, the last one that can.</summary>
+    /// <summary>The head of the last event whose head is readable.</summary>
     internal Head Head { get; private set; } = Head.Of(payloads);
 
-    /// <summary>Whether <see cref="Head"/> is the last event's.</summary>
+    /// <summary>True if <see cref="Head"/> comes from the last event, and false if the last event's head is damaged.</summary>
     internal bool IsTrusted { get; private set; } = true;
 
     internal List<IndexRecord> Rows { get; } = [];
@@ -34,7 +34,7 @@ internal sealed class IndexLog(ContentHash objectId, long payloads)
 
     internal IEnumerable<IndexRecord> Usable => Rows.Where(row => !Condemned.Contains(row.Place));
 
-    /// <summary>A walk that lets the intact records through.</summary>
+    /// <summary>Creates a scan that yields the intact records and collects the damaged ones.</summary>
     internal IndexScan Scan(IReadOnlyDictionary<long, string>? damaged = null) =>
         new(objectId, new(Head.Entries, Math.Max(Head.Next, Rows.Count == 0 ? 0 : Rows[^1].Place + 1), IsTrusted, Head.Frontier), damaged ?? NoneKnown);
 }

@@ -7,12 +7,12 @@ using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>The actor system in which the journal plugin runs, for this journal alone.</summary>
+/// <summary>Private actor system that hosts the Akka.Persistence plugin for one journal.</summary>
 /// <remarks>
-/// A system apart from the node's: it ends when the journal is disposed of, which is after the last write, whatever way the node's system
-/// goes; its threads are its own, so that those who wait for an answer do not hold those who are to give it; and what the plugin is set to for the team's own
-/// actors stays as it is. Two settings have to differ here: Akka's replay filter takes events of a writer that had been replaced and came
-/// back for mistakes, and drops them, and its circuit breaker would make one fenced object everybody's.
+/// There are three reasons not to use the node's system. This system ends only when the journal is disposed, which is after the last write.
+/// It has its own threads, so blocked callers cannot starve the plugin. It also leaves the plugin settings of the app's own actors unchanged.
+/// Two settings must differ. Akka's replay filter would drop the events of a writer that was replaced and later returned.
+/// Akka's circuit breaker would let one fenced object block all objects.
 /// </remarks>
 internal sealed class JournalSystem : IDisposable
 {
@@ -44,15 +44,15 @@ internal sealed class JournalSystem : IDisposable
 
     internal IActorRef Plugin { get; }
 
-    /// <summary>What may be shown to people.</summary>
+    /// <summary>A description of the store that is safe to show in messages.</summary>
     internal string Store { get; }
 
-    /// <summary>What the plugin last complained of; it says so to its log only.</summary>
+    /// <summary>The plugin's last error message, or null. It is captured from the log, because the plugin reports some errors only there.</summary>
     internal string? LastError => _lastError;
 
     public void Dispose() => System.Terminate().Wait();
 
-    /// <summary>The plugin's connection string. For PostgreSQL it gets the defaults of our own store, such as PGSSLMODE.</summary>
+    /// <summary>Returns the plugin's connection string. For PostgreSQL, the defaults of the built-in PostgreSQL store apply, such as PGSSLMODE.</summary>
     internal static string ConnectionStringOf(AkkaPersistenceSettings settings)
     {
         string given = settings.Config.GetString(settings.Plugin + ".connection-string");
@@ -66,7 +66,7 @@ internal sealed class JournalSystem : IDisposable
         }
     }
 
-    /// <summary>A text as HOCON quotes it: a connection string may hold a password of any characters.</summary>
+    /// <summary>Quotes a string for HOCON. This is necessary because a password in a connection string can contain any character.</summary>
     internal static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     private sealed class Listener : ReceiveActor
@@ -78,7 +78,7 @@ internal sealed class JournalSystem : IDisposable
         }
     }
 
-    // Before everything else. The host ends the system, and not its process's end: the node's last writes are still to come then.
+    // These settings override all others. The CLR shutdown hook is off, because the node still has writes to finish when the process begins to exit.
     private const string Ours =
         """
         akka {

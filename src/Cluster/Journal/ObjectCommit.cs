@@ -4,7 +4,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Additions of one commit to one object. The state below changes only when they are stored.</summary>
+/// <summary>The entries that one commit adds to one object. The object's cached state changes only after they are stored.</summary>
 internal sealed class ObjectCommit
 {
     private readonly StreamState _state;
@@ -22,22 +22,21 @@ internal sealed class ObjectCommit
     internal ObjectCommit(StreamState state, string index, string payloads)
     {
         (_state, _index, _payloadStream) = (state, index, payloads);
-        // Whoever acquires the object meanwhile changes the state: what is written is written on top of this.
+        // Copy the state, because a concurrent acquisition can change it. The commit builds on this copy.
         lock (state) (_last, _before, _tips) = (state.Last, state.Head, [.. state.Tips]);
         _after = _before;
     }
 
-    /// <summary>The object.</summary>
     internal ContentHash Id => _state.Id;
 
-    /// <summary>How it stood before.</summary>
+    /// <summary>The object's head before this commit.</summary>
     internal Head Before => _before;
 
     internal bool IsEmpty => _added.Count == 0;
 
     internal IEnumerable<ContentHash> Added => _numbers.Keys;
 
-    /// <summary>Adds an entry if it is not there.</summary>
+    /// <summary>Adds an entry, unless it is already stored or part of this commit.</summary>
     /// <exception cref="JournalException">A predecessor is missing.</exception>
     internal void Add(JournalEntry entry)
     {
@@ -71,7 +70,7 @@ internal sealed class ObjectCommit
         (_together, _bytesTogether) = (new(), 0);
     }
 
-    /// <summary>The events that store it.</summary>
+    /// <summary>Returns the events for the payload stream and the index stream.</summary>
     internal IReadOnlyList<Addition> Prepare(long mark)
     {
         EndPayloads();
@@ -89,12 +88,12 @@ internal sealed class ObjectCommit
         ];
     }
 
-    /// <summary>It is stored: the state is what it is now.</summary>
+    /// <summary>Applies the commit to the object's cached state after the events were stored, and returns that state.</summary>
     internal StreamState Stored()
     {
         lock (_state)
         {
-            if (_state.Last != _last) return _state;   // outdated already: it is read anew
+            if (_state.Last != _last) return _state;   // The state has changed since the commit was prepared, so it will be reloaded.
             foreach (var (header, record) in _added) _state.Add(header, record.Place, record.Payload);
             _state.Advance(_last + 1, _after);
             return _state;

@@ -2,22 +2,23 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Events of an object's second stream, which holds its payloads.</summary>
+/// <summary>Codec for the events of an object's payload stream.</summary>
 /// <remarks>
-/// The first stream is read whole whenever the object is opened, this one piece by piece.
-/// Shape of <c>payloads-1</c>: for each payload its arrival number, its checksum (<see cref="RecordCode.PayloadChecksum"/>), a length, and its JSON text.
+/// The index stream is read completely when the object is opened, but payloads are read on demand.
+/// For each payload, a <c>payloads-1</c> event holds the arrival number, the checksum (<see cref="RecordCode.PayloadChecksum"/>), the
+/// length and the JSON text.
 /// </remarks>
 internal static class PayloadEvents
 {
     internal const string Payloads = "payloads-1";
 
-    /// <summary>Payloads are stored together up to so many bytes: reading one reads these.</summary>
+    /// <summary>Payloads are grouped into one event until it reaches this size in bytes. Reading one payload reads its whole event.</summary>
     internal const int BytesTogether = 16 << 10;
 
     internal static void Add(EventWriter to, long number, byte[] hash, ReadOnlySpan<byte> body) =>
         to.Put(number).Put(RecordCode.PayloadChecksum(number, hash, body)).Put(body);
 
-    /// <summary>The payloads of an event, as far as they can be told from one another.</summary>
+    /// <summary>Returns an event's payloads by arrival number. Parsing stops at the first payload whose framing is damaged.</summary>
     internal static Dictionary<long, (long Checksum, byte[] Body)> Read(Numbered e)
     {
         var found = new Dictionary<long, (long, byte[])>();

@@ -2,12 +2,12 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Key-value table of a store, beside its objects' logs: settings, the list of objects, the quarantine.</summary>
+/// <summary>Key-value table for the store's data other than logs: the settings, the list of objects and the quarantine.</summary>
 /// <remarks>
-/// One stream that all nodes append to: whoever writes on top of what it has not seen is refused by the database, reads on, and tries again. The contents
-/// are in memory; reading them takes what others have added since.
-/// Once most of the stream is outdated, a node writes the whole table into it, and the earlier events are deleted.
-/// Shape of <c>changes-1</c> and of <c>table-1</c>: a mark, a count, then key, whether it has a value, value; sealed by a checksum.
+/// The table is one stream to which all nodes append. The database refuses a write that is based on an outdated table, so the writer refreshes and retries.
+/// All rows are cached in memory, and a refresh reads only the new events.
+/// When most events are obsolete, a node writes a snapshot of the whole table and deletes the earlier events.
+/// Both <c>changes-1</c> and <c>table-1</c> events hold a random mark, a count, the rows (key, has-value flag, value) and a checksum.
 /// </remarks>
 internal sealed class SharedTable(Streams streams, string stream, Func<long> newMark, string store)
 {
@@ -15,10 +15,10 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
     private readonly SortedDictionary<string, byte[]> _rows = new(StringComparer.Ordinal);
     private long _last, _sinceWhole;
 
-    /// <summary>A change of one row; null removes it.</summary>
+    /// <summary>A change of one row. A null value removes the row.</summary>
     internal readonly record struct Change(string Key, byte[]? Value);
 
-    /// <summary>Takes what other nodes have added.</summary>
+    /// <summary>Reads and applies the events that other nodes have appended.</summary>
     internal void Refresh()
     {
         lock (_lock)
@@ -28,7 +28,7 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
                 var (events, last) = streams.Read(stream, _last + 1);
                 if (TryTake(events, last)) return;
                 if (attempt == AttemptsMax) throw Damaged(_last + 1, "events are missing");
-                // What was to be read was deleted meanwhile, since somebody has written the whole table.
+                // Another node has written a snapshot and deleted the events before it. Start again from the beginning.
                 _last = 0;
                 _rows.Clear();
             }
@@ -50,7 +50,7 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
     {
         var from = new EventReader(e.Bytes);
         var changes = new List<Change>();
-        from.Number();   // the mark
+        from.Number();   // Skip the random mark.
         for (long left = from.Number(); left > 0 && !from.Failed; left--)
         {
             string key = from.Text();
@@ -85,7 +85,7 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
         lock (_lock) return _rows.GetValueOrDefault(key);
     }
 
-    /// <summary>The rows whose keys start with a prefix, in ordinal order.</summary>
+    /// <summary>Returns the cached rows whose keys start with a prefix, in ordinal order.</summary>
     internal KeyValuePair<string, byte[]>[] Rows(string prefix)
     {
         lock (_lock)
@@ -95,22 +95,25 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
         }
     }
 
-    /// <summary>The number of the event that comes next, as far as is known.</summary>
+    /// <summary>The next sequence number, according to the cached state.</summary>
     internal long Next
     {
         get { lock (_lock) return _last + 1; }
     }
 
-    /// <summary>The event that makes these changes on top of what is known.</summary>
+    /// <summary>Builds the event that applies changes to the cached version of the table. Nothing is written yet.</summary>
     internal Addition Prepare(IReadOnlyList<Change> changes)
     {
         lock (_lock) return new(stream, _last + 1, [Write(_last + 1, Changes, changes)]);
     }
 
-    /// <summary>Whether an addition is to this table, and its number was taken. The database refuses that only until the event is deleted.</summary>
+    /// <summary>
+    /// Returns true if an addition targets this table and its sequence number was already used.
+    /// The database detects that only until the earlier event is deleted.
+    /// </summary>
     internal bool IsOutdated(Addition addition) => addition.Stream == stream && streams.Last(stream) >= addition.Sequence;
 
-    /// <summary>The event that has the whole table as it is known. Once it is stored, all before it can be deleted.</summary>
+    /// <summary>Builds a snapshot event of the cached table. After the snapshot is stored, all earlier events can be deleted.</summary>
     internal Addition PrepareWhole()
     {
         lock (_lock) return new(stream, _last + 1, [Write(_last + 1, Whole, [.. _rows.Select(r => new Change(r.Key, r.Value))])]);
@@ -123,15 +126,16 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
         return new(manifest, to.Seal(new(stream, sequence, manifest)).ToArray());
     }
 
-    /// <summary>A prepared event has been stored.</summary>
+    /// <summary>Applies a stored event to the cache, and compacts the stream if most of its events are obsolete.</summary>
     internal void Stored(Addition addition, IReadOnlyList<Change> changes)
     {
         lock (_lock)
         {
-            if (_last == addition.Sequence - 1) Apply(addition.Sequence, changes, isWhole: false);   // else read meanwhile, or to be read
+            // Otherwise a refresh has already applied the event, or will apply it.
+            if (_last == addition.Sequence - 1) Apply(addition.Sequence, changes, isWhole: false);
             if (_sinceWhole < OutdatedMin || _sinceWhole < 2 * _rows.Count) return;
             var whole = PrepareWhole();
-            if (streams.Write([whole]) is not null) return;   // somebody else was faster, or it can wait
+            if (streams.Write([whole]) is not null) return;   // Compaction is optional, so a conflict or failure is ignored.
             (_last, _sinceWhole) = (_last + 1, 0);
             streams.Delete(stream, _last - 1);
         }

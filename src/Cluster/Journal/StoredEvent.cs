@@ -3,15 +3,17 @@ using Akka.Serialization;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>An event as it is stored: a manifest that names kind and version, and bytes.</summary>
-/// <remarks><see cref="IndexEvents"/>, <see cref="PayloadEvents"/> and <see cref="SharedTable"/> write them.</remarks>
+/// <summary>A stored Akka.Persistence event: its bytes, and a manifest that names its kind and version.</summary>
+/// <remarks><see cref="IndexEvents"/>, <see cref="PayloadEvents"/> and <see cref="SharedTable"/> define the formats.</remarks>
 internal sealed record StoredEvent(string Manifest, byte[] Bytes);
 
-/// <summary>Akka serializer for <see cref="StoredEvent"/>s, whose bytes it stores as they are.</summary>
-/// <remarks>Reading never fails: an event that is damaged must not keep those around it from being read. Whoever knows the kind checks it.</remarks>
+/// <summary>Akka serializer for <see cref="StoredEvent"/>, which stores the bytes unchanged.</summary>
+/// <remarks>
+/// Deserialization never fails, so that a damaged event does not prevent reading the other events. The codec of each event kind validates the bytes.
+/// </remarks>
 [EditorBrowsable(Never)] public sealed class StoredEventSerializer : SerializerWithStringManifest
 {
-    /// <summary>Made by Akka.</summary>
+    /// <summary>Creates the serializer. Akka calls this constructor.</summary>
     public StoredEventSerializer(ExtendedActorSystem system) : base(system)
     {
     }

@@ -3,22 +3,21 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>State of one object's stream up to an event: its head, and the names of its entries.</summary>
-/// <remarks>Written by the journal's one writer; read by others, under a lock on the object.</remarks>
+/// <summary>Cached state of one object's index stream up to some event: the head, and the location of each entry.</summary>
+/// <remarks>Only the journal's single writer adds entries. Other threads read under a lock on this instance.</remarks>
 internal sealed class StreamState(ContentHash id, long last, Head head)
 {
-    /// <summary>The object.</summary>
     internal ContentHash Id => id;
 
-    /// <summary>The last event taken into account.</summary>
+    /// <summary>The sequence number of the last event that this state includes.</summary>
     internal long Last { get; private set; } = last;
 
     internal Head Head { get; private set; } = head;
 
-    /// <summary>Arrival number of each entry, and the event that has its payload.</summary>
+    /// <summary>For each entry's hash, the arrival number and the sequence number of the event with its payload.</summary>
     internal Dictionary<ContentHash, (long Number, long Payload)> Names { get; } = [];
 
-    /// <summary>The whole frontier, however wide.</summary>
+    /// <summary>All entries without a successor. Unlike the frontier in the head, this set has no size limit.</summary>
     internal HashSet<ContentHash> Tips { get; } = [];
 
     internal long Used { get; set; }
@@ -45,7 +44,7 @@ internal sealed class StreamState(ContentHash id, long last, Head head)
     }
 }
 
-/// <summary>The states of objects that were used last, bounded by the number of names in them.</summary>
+/// <summary>Least-recently-used cache of <see cref="StreamState"/>s, limited by their total number of entries.</summary>
 internal sealed class StreamStates
 {
     private readonly Lock _lock = new();
@@ -61,12 +60,13 @@ internal sealed class StreamStates
         }
     }
 
-    /// <summary>Keeps a state, unless a later one is known.</summary>
+    /// <summary>Caches a state, unless another state that is at least as recent is already cached.</summary>
     internal void Keep(StreamState state)
     {
         lock (_lock)
         {
-            if (_states.TryGetValue(state.Id, out var known) && known != state && known.Last >= state.Last) return;   // whoever writes has it in hand
+            // Keep the cached instance, because a writer may be using it.
+            if (_states.TryGetValue(state.Id, out var known) && known != state && known.Last >= state.Last) return;
             Remove(state.Id);
             _states[state.Id] = state;
             state.Used = ++_clock;
@@ -85,7 +85,7 @@ internal sealed class StreamStates
         if (_states.Remove(id, out var known)) _names -= known.Weighed;
     }
 
-    // Down to half, so that it is not sorted again at once.
+    // Evicts down to half the limit, so that the states need not be sorted again soon.
     private void MakeRoom()
     {
         foreach (var state in _states.Values.OrderBy(s => s.Used).ToArray())
@@ -95,6 +95,6 @@ internal sealed class StreamStates
         }
     }
 
-    // About 100 bytes each.
+    // Each cached entry takes about 100 bytes.
     private const long NamesMax = 1 << 20;
 }

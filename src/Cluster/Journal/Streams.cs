@@ -11,31 +11,31 @@ using Npgsql;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>An event with its number in its stream.</summary>
+/// <summary>An event that was read from a stream, with its sequence number.</summary>
 internal readonly record struct Numbered(long Sequence, string Manifest, byte[] Bytes);
 
-/// <summary>Events to be appended to one stream, from a number on.</summary>
+/// <summary>Events to append to one stream, starting at a given sequence number.</summary>
 internal sealed record Addition(string Stream, long Sequence, IReadOnlyList<StoredEvent> Events);
 
-/// <summary>Client of the journal plugin: speaks to it as persistent actors do, and waits for the answers.</summary>
+/// <summary>Blocking client of the Akka.Persistence journal plugin. It uses the same messages as a persistent actor.</summary>
 /// <remarks>
-/// Reading is tried again while the database is away, up to a bound. Writing is not: whether it has taken effect is to be looked up first.
-/// A caller waits on its own thread; the plugin has threads of its own (<see cref="JournalSystem"/>), so waiting cannot keep it from answering.
+/// Reads are retried during a database outage, up to a timeout. Writes are not retried, because the caller must first check whether the write took effect.
+/// A caller blocks its own thread. That cannot starve the plugin, which has its own threads (<see cref="JournalSystem"/>).
 /// </remarks>
 internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
 {
     private readonly CancellationTokenSource _closing = new();
 
-    /// <summary>Whether the database is away, as reads find it. A write that fails is always followed by one.</summary>
+    /// <summary>The database's outage state. Writes do not update it, because a read follows every failed write.</summary>
     internal Outage Outage { get; } = new(system.Store);
 
-    /// <summary>Lets whoever waits give up.</summary>
+    /// <summary>Makes all waiting and later calls throw <see cref="ObjectDisposedException"/>.</summary>
     internal void Close() => _closing.Cancel();
 
-    /// <summary>The number of the last event that a stream ever had; 0 if it had none.</summary>
+    /// <summary>Returns the highest sequence number that a stream has ever had, or 0 if it never had an event.</summary>
     internal long Last(string stream) => Read(stream, 1, 0).Last;
 
-    /// <summary>The events of a stream that are there, from one number to another.</summary>
+    /// <summary>Returns a stream's undeleted events in an inclusive range, and the stream's highest sequence number.</summary>
     internal (List<Numbered> Events, long Last) Read(string stream, long from = 1, long to = long.MaxValue)
     {
         long most = to - from == long.MaxValue ? long.MaxValue : Math.Max(0, to - from + 1);
@@ -44,7 +44,9 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
             reader => new ReplayMessages(from, to, most, stream, reader)));
     }
 
-    /// <summary>Appends to several streams, all or nothing. Null if it is done, else why it is not, or not known to be.</summary>
+    /// <summary>
+    /// Appends to several streams atomically. Returns null on success. Otherwise returns the exception, and the write may or may not have taken effect.
+    /// </summary>
     internal Exception? Write(IEnumerable<Addition> additions)
     {
         AtomicWrite[] writes = [.. additions.Select(addition =>
@@ -63,11 +65,11 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         }
     }
 
-    /// <summary>Forgets the events of a stream up to a number; the numbers are not given again.</summary>
+    /// <summary>Deletes a stream's events up to a sequence number. The numbers are not reused.</summary>
     internal void Delete(string stream, long upTo) =>
         Patiently(() => Ask<bool>(done => Akka.Actor.Props.Create(() => new Deleting(done)), to => new DeleteMessagesTo(stream, upTo, to)));
 
-    /// <summary>Pauses before something is tried again; throws what it failed with where that is of no use, or the patience is at its end.</summary>
+    /// <summary>Waits before a retry, with exponential back-off. Throws instead if the failure is permanent or no time remains for retries.</summary>
     internal void Pause(Exception failure, long started, ref TimeSpan pause)
     {
         if (!MayPass(failure) || IsLate(started, pause) || Outage is { IsEnding: true, Why: not null }) throw From(failure);
@@ -92,7 +94,7 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
             }
             catch (Exception e) when (e is not ObjectDisposedException)
             {
-                // The first failure can be that of a connection from before the server was started again.
+                // The first failure does not start an outage, because it may come from a stale connection after a server restart.
                 if ((pause > FirstPause || IsLate(started, pause)) && IsAway(e)) Outage.Begin(e.GetBaseException());
                 Pause(e, started, ref pause);
             }
@@ -115,7 +117,7 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         }
         catch (AggregateException)
         {
-            // Its cause is thrown below.
+            // The return statement below throws the unwrapped exception.
         }
         return done.Task.GetAwaiter().GetResult();
     }
@@ -127,7 +129,7 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         _ => true,
     });
 
-    // The plugin's circuit breaker ends a call that takes too long by cancelling it.
+    // Returns true if a failure indicates an outage. A cancellation counts, because the plugin's circuit breaker cancels slow calls.
     private static bool IsAway(Exception failure) => MayPass(failure) && !Causes(failure).Any(PostgresFaults.IsTaken)
         && Causes(failure).Any(cause => cause is NpgsqlException or IOException or SocketException or TimeoutException or OperationCanceledException);
 
@@ -149,9 +151,9 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         }
     }
 
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);   // a server that is back is found within a second
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);   // This limit detects a recovered server within a second.
 
-    /// <summary>Stands where a persistent actor would: takes the plugin's answers to one request.</summary>
+    /// <summary>Temporary actor that receives the plugin's responses to one request, in place of a persistent actor.</summary>
     private abstract class Caller<T> : ReceiveActor
     {
         private readonly TaskCompletionSource<T> _done;
@@ -199,8 +201,8 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
     {
         public Writing(TaskCompletionSource<bool> done) : base(done)
         {
-            Receive<WriteMessagesSuccessful>(_ => { });   // an answer for each event follows
-            Receive<WriteMessageSuccess>(_ => End(true));   // all are in one transaction
+            Receive<WriteMessagesSuccessful>(_ => { });   // A response for each event follows this message.
+            Receive<WriteMessageSuccess>(_ => End(true));   // The first success is enough, because all events are in one transaction.
             Receive<WriteMessagesFailed>(failed => Fail(failed.Cause));
             Receive<WriteMessageFailure>(failed => Fail(failed.Cause));
             Receive<WriteMessageRejected>(rejected => Fail(rejected.Cause));

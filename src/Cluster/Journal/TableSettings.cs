@@ -30,7 +30,7 @@ internal sealed class TableSettings(SharedTable table, StreamCommitter committer
         table.Refresh();
         committer.Commit(() =>
         {
-            // Prepared before the comparison: a change that comes in between has taken the event's number.
+            // Prepare before comparing. A concurrent change then uses the same sequence number, which makes this write fail.
             var addition = table.Prepare(changes);
             byte[]? now = table.Find(SettingPrefix + name);
             bool isAsBefore = before is null

@@ -10,13 +10,16 @@ using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Registry of objects that are spread over a cluster, in the place of <see cref="ObjectsActor"/>: forwards to the object's node.</summary>
+/// <summary>
+/// Object registry of a cluster node, which replaces <see cref="ObjectsActor"/>. It forwards each request to the node that runs the object.
+/// </summary>
 /// <remarks>
-/// <see cref="ObjectMessageExtractor"/> hashes an id to a shard, and Akka's default strategy chooses the shard's node. The region is only for finding: it
-/// would keep a session's frames without bound while an object moves. Sessions cannot move to the object, since one connection carries all of a peer's
-/// objects.
-/// A node that was fenced leaves the object alone for hhs.cluster.left-after-fenced, even if it was the rightful one: else two nodes would take it from one
-/// another by turns. Modes of objects (SetMode) hold only at the node where they were set (decision 060).
+/// <para><see cref="ObjectMessageExtractor"/> hashes an object's id to a shard, and Akka's default strategy assigns the shard to a node.
+/// Sessions use the shard region only to locate an object, because the region would buffer their frames without limit while the object
+/// moves. A session cannot move to the object's node, because one connection carries all of a peer's objects.</para>
+/// <para>A fenced node does not acquire the object again for <c>hhs.cluster.left-after-fenced</c>, even if it is the rightful owner.
+/// Otherwise two nodes would keep taking the object from each other.
+/// An object's mode (SetMode) applies only on the node where it was set (decision 060).</para>
 /// </remarks>
 internal sealed class ClusterObjectsActor : ReceiveActor
 {
@@ -46,7 +49,7 @@ internal sealed class ClusterObjectsActor : ReceiveActor
         Context.ActorOf(compatibility, "kin");
         topics.Tell(new TopicsActor.Begin(Context.ActorOf(RemoteSessionsActor.Props(region, topics, settings), "remote-sessions")));
 
-        // The object's id depends on its rules, so the other node is told them.
+        // An object's id depends on its rule set, so the request names the rule set for the other node.
         Receive<ObjectsProtocol.Create>(create =>
         {
             create = create.Sealed(services);
@@ -57,16 +60,16 @@ internal sealed class ClusterObjectsActor : ReceiveActor
         Receive<ObjectsProtocol.Follow>(follow => region.Forward(new ToEntity(follow.Id, follow)));
         Receive<ObjectsProtocol.Drop>(drop => region.Forward(new ToEntity(drop.Id, drop)));
         Receive<ObjectsProtocol.ToObject>(to => region.Forward(new ToEntity(to.Id, to)));
-        Receive<ObjectsProtocol.GetObjects>(registry.Forward);   // it looks into the store, which is shared
-        Receive<ObjectsProtocol.TakePart>(registry.Forward);   // it says that there are no parts in a cluster
+        Receive<ObjectsProtocol.GetObjects>(registry.Forward);   // The local registry can list all objects, because the store is shared.
+        Receive<ObjectsProtocol.TakePart>(registry.Forward);   // The local registry refuses, because a cluster has no partial copies.
         Receive<ObjectsProtocol.DropPart>(registry.Forward);
         Receive<ObjectsProtocol.GetParts>(registry.Forward);
     }
 
-    /// <summary>What sharding calls the objects.</summary>
+    /// <summary>The entity type name of objects in Akka Cluster Sharding.</summary>
     internal const string ShardType = "objects";
 
-    // Each knows what others have told it and would not tell it again: which objects are here, who takes part in them.
+    // Resume a failed child instead of restarting it. Its state, such as the local objects and their sessions, would not be sent again.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         Context.GetLogger().Error(failure, "{0} failed", Sender.Path);

@@ -2,18 +2,18 @@ using System.Globalization;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Properties that all nodes of a cluster must share, as a line of text that any two versions can read.</summary>
-/// <param name="KeyId">Their identity.</param>
-/// <param name="Store">The name that the store was given when it was first used by a cluster.</param>
-/// <param name="Shards"><c>hhs.cluster.number-of-shards</c>.</param>
-/// <param name="Messages">The version of what they say to one another, <see cref="MessagesVersion"/>.</param>
+/// <summary>Properties that all nodes of a cluster must share. They are exchanged as one line of text that every version can read.</summary>
+/// <param name="KeyId">The key id of the node's identity.</param>
+/// <param name="Store">The random name that the store received when a cluster first used it.</param>
+/// <param name="Shards">The value of <c>hhs.cluster.number-of-shards</c>.</param>
+/// <param name="Messages">The version of the messages between nodes. See <see cref="MessagesVersion"/>.</param>
 internal sealed record NodeCompatibility(string KeyId, string Store, int Shards, int Messages)
 {
-    /// <summary>Rises with every change of the messages between nodes that an older node cannot read.</summary>
+    /// <summary>Increase this version with every change to the messages between nodes that an older node cannot read.</summary>
     public const int MessagesVersion = 6;
 
-    /// <summary>What differs, for people; null for nothing.</summary>
-    /// <param name="other">Another node's <see cref="ToString"/>.</param>
+    /// <summary>Describes the first difference from another node. Returns null if the nodes are compatible.</summary>
+    /// <param name="other">The result of the other node's <see cref="ToString"/>.</param>
     public string? DifferenceFrom(string other)
     {
         string[] ours = ToString().Split(' '), theirs = other.Split(' ');

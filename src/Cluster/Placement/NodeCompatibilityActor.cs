@@ -6,10 +6,10 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Compatibility check between nodes: identity, store, number of shards and messages must be equal, or the younger node stops.</summary>
+/// <summary>Compatibility check between nodes. If identity, store, shard count or message version differ, the younger node stops.</summary>
 /// <remarks>
-/// Each node tells each other what it has (<see cref="NodeCompatibility"/>), as soon as it sees it and once in answer. Phases: Reading (the store's name is
-/// read, or given to it), Comparing.
+/// The actor first reads the store's name, or assigns a name.
+/// It then sends its <see cref="NodeCompatibility"/> to each member that it sees, and once more in reply to that member's first message.
 /// </remarks>
 internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
 {
@@ -21,8 +21,8 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
     private readonly Func<string, NodeCompatibility> _ours;
     private NodeCompatibility? _own;
 
-    /// <param name="journal">The store that is to be the others' too.</param>
-    /// <param name="ours">What this node has, given the store's name.</param>
+    /// <param name="journal">The store, which all nodes must share.</param>
+    /// <param name="ours">Builds this node's properties from the store's name.</param>
     public static Props Props(IJournal journal, Func<string, NodeCompatibility> ours) =>
         Akka.Actor.Props.Create(() => new NodeCompatibilityActor(journal, ours));
 
@@ -82,7 +82,7 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
     {
         if (store.IsNew)
         {
-            // Two nodes may name a new store at the same time: the last name stays, and is read when nobody can be about to write another.
+            // Two nodes may name a new store concurrently, and the last write wins. Read the name again after such writes have finished.
             Timers.StartSingleTimer(nameof(ReadStore), ReadStore.Instance, ReadAgainAfter);
             return;
         }
@@ -123,7 +123,7 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
 /// <summary>Shutdown reason of a node that is incompatible with an older member of the cluster.</summary>
 [EditorBrowsable(Never)] public sealed class UnlikeMemberReason(string text) : CoordinatedShutdown.Reason
 {
-    /// <summary>Which member, on what, and what each has.</summary>
+    /// <summary>A description that names the other member, the property that differs, and both values.</summary>
     public string Text => text;
 
     /// <inheritdoc/>

@@ -10,12 +10,15 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Shard entity of an object: while it lives, this node has the object. While the object moves, messages wait here or in the region.</summary>
+/// <summary>
+/// Shard entity of an object. While this actor lives, this node owns the object. While the object moves, messages wait in this actor or in the shard region.
+/// </summary>
 /// <remarks>
-/// Phases: Acquiring (the store is asked, and messages wait), Hosting, perhaps Losing (another node has taken the object), then Leaving.
-/// In Leaving, admitted entries are still stored. It begins when the region wants the object elsewhere, or the node leaves.
-/// The region starts the entity elsewhere only after it has stopped here. An object that was unused for long is left in the same way.
-/// Messages that come meanwhile wait in the region, which then starts it again.
+/// The states are Acquiring (messages are stashed until the store grants ownership), Hosting, optionally Losing (another node has taken the
+/// object), and Leaving.
+/// Leaving begins when the region moves or passivates the object, or when the node leaves the cluster.
+/// Entries that were already accepted are still stored in that state.
+/// The region buffers new messages meanwhile, and starts the entity again only after this actor has stopped.
 /// </remarks>
 internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
 {
@@ -35,7 +38,7 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
 
     public IStash Stash { get; set; } = null!;
 
-    /// <summary>The object is to be elsewhere, or nowhere.</summary>
+    /// <summary>Stop message of the entity: releases the object, because it moves to another node or is passivated.</summary>
     internal sealed record GiveUp
     {
         public static readonly GiveUp Instance = new();
@@ -63,11 +66,11 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
     private void Hosting()
     {
         Receive<Join>(_proxies.Forward);
-        // In the place of a question that could not be sent: for who asked.
+        // The serializer has replaced a request that it could not transfer with a refusal. Return that refusal to the sender.
         Receive<ObjectsProtocol.ToObject>(to => to.Message is ObjectProtocol.Refused or ObjectProtocol.Awaited { Question: ObjectProtocol.Refused },
             to => Sender.Tell(to.Message is ObjectProtocol.Awaited awaited ? awaited.Question : to.Message));
         Receive<GiveUp>(_ => Leave());
-        // The region starts it anew where it belongs, when somebody asks for it.
+        // The next request makes the region start the entity again on the right node.
         Receive<ObjectsProtocol.Lost>(_ =>
         {
             Context.Parent.Tell(new Passivate(GiveUp.Instance));
@@ -77,7 +80,7 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
         ReceiveAny(_registry.Forward);
     }
 
-    // What comes before the region has heard of it is for the next: the registry here would say that there is no such object.
+    // Stash messages for the next entity until the region stops this one. The local registry would report that the object does not exist.
     private void Losing()
     {
         Receive<GiveUp>(_ => Leave());
@@ -88,7 +91,8 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
     {
         _leavingSince = Stopwatch.GetTimestamp();
         Become(_note.Enter(Leaving));
-        _topics.Tell(new TopicsActor.Leaving(_id));   // before the topic is closed here: the others are not to close it too
+        // This must precede the closing of the local topic, so that the other nodes keep the topic open.
+        _topics.Tell(new TopicsActor.Leaving(_id));
         _registry.Tell(new ObjectsProtocol.Release(_id));
     }
 
@@ -103,7 +107,7 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
             _topics.Tell(new TopicsActor.Left(_id));
             Context.Stop(Self);
         });
-        // The region keeps what is for the object from now on; what has waited here goes back to it.
+        // Return the stashed messages to the region, which now buffers all messages for the object.
         ReceiveAny(message => ClusterSharding.Get(Context.System).ShardRegion(ClusterObjectsActor.ShardType).Forward(new ToEntity(_id, message)));
         Stash.UnstashAll();
     }

@@ -4,14 +4,14 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Message extractor of the shard region. An entity's name is the object's id, in the alphabet of actor paths.</summary>
+/// <summary>Message extractor of the shard region. An entity's name is the object's id, encoded for use in actor paths.</summary>
 internal sealed class ObjectMessageExtractor(int shards) : HashCodeMessageExtractor(shards)
 {
     public override string? EntityId(object message) => message is ToEntity to ? NameOf(to.Id) : null;
 
     public override object? EntityMessage(object message) => (message as ToEntity)?.Message;
 
-    // '/' and '+' are not of the alphabet of paths.
+    // Replace the Base64 characters '/' and '+', so that the id is safe in an actor path.
     public static string NameOf(ContentHash id) => id.ToString().Replace('/', '_').Replace('+', '-');
 
     public static ContentHash IdOf(string name) => ContentHash.Parse(name.Replace('_', '/').Replace('-', '+'));

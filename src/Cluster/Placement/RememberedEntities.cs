@@ -5,14 +5,18 @@ using Hhs.Cluster.Journal;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Store for <c>akka.cluster.sharding.remember-entities</c>: tables of its own in the nodes' database.</summary>
+/// <summary>Store configuration for <c>akka.cluster.sharding.remember-entities</c>, which uses its own tables in the shared database.</summary>
 /// <remarks>
-/// It is off by default: it slows starts, and wakes objects that nobody uses. Akka's durable ddata would need LMDB files at each node.
+/// The feature is off by default, because it slows start-up and loads unused objects.
+/// Akka's alternative, durable Distributed Data, would need LMDB files on each node.
 /// </remarks>
 internal static class RememberedEntities
 {
-    /// <summary>A configuration with the settings of that store below it; as it is where the nodes share no database.</summary>
-    /// <remarks>The tables stand beside the journal's, which makes the schema before the first object is started.</remarks>
+    /// <summary>
+    /// Adds this store's settings to a configuration as a fallback.
+    /// Returns the configuration unchanged for journals other than PostgreSQL and Akka.Persistence.
+    /// </summary>
+    /// <remarks>The tables are in the journal's schema, which the journal creates before the first object starts.</remarks>
     internal static Config Below(Config config, JournalSettings journal)
     {
         var akkas = journal.AkkaPersistence;

@@ -6,8 +6,8 @@ using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Distributor of the block list and the audiences of objects to all nodes, wherever they were set.</summary>
-/// <remarks>The store has it. A message to all says when to look; since one can be lost, each node also looks now and then.</remarks>
+/// <summary>Propagates changes of the block list and of the objects' allow lists to all nodes.</summary>
+/// <remarks>The store holds the lists. A broadcast makes each node reload them. Each node also polls, because a broadcast can be lost.</remarks>
 internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
 {
     private readonly ClusterSettings _settings;

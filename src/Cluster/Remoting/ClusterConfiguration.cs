@@ -8,7 +8,7 @@ using Hhs.Actors.Configuration;
 
 namespace Hhs.Cluster.Remoting;
 
-/// <summary>Configuration of an actor system for a cluster. Refuses what would fail later and in the dark.</summary>
+/// <summary>Builds and validates the actor system configuration of a cluster node. It refuses settings that would later fail without a clear error.</summary>
 internal static class ClusterConfiguration
 {
     /// <summary>See <see cref="ClusterNode.Reference"/>.</summary>
@@ -19,7 +19,7 @@ internal static class ClusterConfiguration
     {
         var all = own.WithFallback(reference);
         UnknownKeys.Refuse(all, reference, "hhs.cluster", "cluster.conf");
-        _ = ClusterSettings.FromConfig(all);   // refuses values that make no sense
+        _ = ClusterSettings.FromConfig(all);   // This call validates the values.
         bool tls = ClusterTlsSettings.FromConfig(all) is { } settings && Read(settings);
         string scheme = tls ? $"akka.{TlsTransport.Scheme}" : "akka.tcp";
         all = ClusterSettings.AkkaAddresses(all, scheme, system).WithFallback(all);
@@ -28,7 +28,7 @@ internal static class ClusterConfiguration
         return tls ? ConfigurationFactory.ParseString(Transport).WithFallback(all) : all;
     }
 
-    /// <summary>What to say where the port of a system can be reached from elsewhere and lets everybody in; null where it is not so.</summary>
+    /// <summary>Returns a warning if the cluster port listens beyond the loopback interface without TLS. Otherwise returns null.</summary>
     public static string? Exposure(ActorSystem system)
     {
         if (ClusterTlsSettings.FromConfig(system.Settings.Config) is not null) return null;
@@ -42,8 +42,8 @@ internal static class ClusterConfiguration
     private static bool IsLoopback(string host) =>
         IPAddress.TryParse(host, out var address) ? IPAddress.IsLoopback(address) : string.Equals(host, "localhost", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Refuses a system that a host app has started without <see cref="ClusterNode.Configure"/> where that would have changed something.</summary>
-    /// <exception cref="ConfigurationException">The system has no port for others, or one that is not as its configuration says.</exception>
+    /// <summary>Throws if the host app has started its actor system without the settings that <see cref="ClusterNode.Configure"/> adds.</summary>
+    /// <exception cref="ConfigurationException">The system has no remoting or no cluster defaults, or it listens without the configured TLS.</exception>
     public static void Check(IActorRefProvider provider)
     {
         UnknownKeys.Refuse(provider.Settings.Config, Reference, "hhs.cluster", "cluster.conf");
@@ -56,11 +56,11 @@ internal static class ClusterConfiguration
 
     private static bool Read(ClusterTlsSettings settings)
     {
-        _ = new NodeCertificate(settings);   // refuses files that are missing or wrong
+        _ = new NodeCertificate(settings);   // The constructor throws if a file is missing or invalid.
         return true;
     }
 
-    // Akka's own way to TLS has no check that suffices: docs/decisions.md.
+    // Akka's built-in TLS is refused, because its certificate checks are insufficient. See docs/decisions.md.
     private static void RefuseOtherTls(Config all)
     {
         if (all.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false))

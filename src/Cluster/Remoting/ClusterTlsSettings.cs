@@ -4,15 +4,15 @@ using Hhs.Actors.Configuration;
 namespace Hhs.Cluster.Remoting;
 
 /// <summary>Settings of TLS between the nodes. HOCON: <c>hhs.cluster.tls</c>; cluster.conf explains each key.</summary>
-/// <param name="Certificate">PEM file of the node's certificate, followed by those of the authorities between it and <paramref name="Ca"/>'s.</param>
-/// <param name="Key">PEM file of its private key, not encrypted.</param>
-/// <param name="Ca">PEM file of the authorities whose nodes are let in, and of no others.</param>
-/// <param name="Names">Names and IP addresses of the nodes that are let in; none: whatever the authorities vouch for.</param>
-/// <param name="Revoked">Serial numbers, in hexadecimal, of certificates that are refused.</param>
+/// <param name="Certificate">The PEM file with the node's certificate, followed by any intermediate certificates.</param>
+/// <param name="Key">The PEM file with the unencrypted private key.</param>
+/// <param name="Ca">The PEM file with the only certificate authorities that are trusted.</param>
+/// <param name="Names">The DNS names and IP addresses of the accepted nodes. If empty, any certificate from the authorities is accepted.</param>
+/// <param name="Revoked">The hexadecimal serial numbers of revoked certificates.</param>
 internal sealed record ClusterTlsSettings(string Certificate, string Key, string Ca, IReadOnlyList<string> Names, IReadOnlySet<string> Revoked)
 {
-    /// <summary>Reads the section; null when it names no file.</summary>
-    /// <exception cref="ConfigurationException">Only a part of what is needed is given, or a serial number is none.</exception>
+    /// <summary>Reads the TLS section. Returns null if the section names no file, which means that TLS is off.</summary>
+    /// <exception cref="ConfigurationException">A required file is not set, or a serial number is invalid.</exception>
     public static ClusterTlsSettings? FromConfig(Config config)
     {
         var read = new ConfigReader(config);
@@ -30,11 +30,11 @@ internal sealed record ClusterTlsSettings(string Certificate, string Key, string
             throw new ConfigurationException(
                 $"{Section}.ca is missing: the PEM file of the authority that makes the certificates of this cluster's nodes, and of nobody else");
         }
-        // Whole paths: the files are read again later, and the program may have gone to another folder by then.
+        // Use absolute paths, because the files are read again later, when the working directory may have changed.
         return new(Path.GetFullPath(certificate), Path.GetFullPath(key ?? certificate), Path.GetFullPath(ca), [.. names], revoked);
     }
 
-    // As OpenSSL prints it, with or without colons; .NET writes whole bytes.
+    // Normalizes a serial number as OpenSSL prints it, with or without colons. Leading zeros are removed, because .NET pads to whole bytes.
     private static string Serial(string text)
     {
         string digits = text.Replace(":", "", StringComparison.Ordinal).ToUpperInvariant();
@@ -43,7 +43,7 @@ internal sealed record ClusterTlsSettings(string Certificate, string Key, string
         return SignificantDigits(digits);
     }
 
-    /// <summary>A serial number without zeros in front, in which one spelling differs from another.</summary>
+    /// <summary>Removes the leading zeros of a serial number, so that different spellings compare equal.</summary>
     public static string SignificantDigits(string serial) => serial.TrimStart('0') is { Length: > 0 } digits ? digits : "0";
 
     public const string Section = "hhs.cluster.tls";

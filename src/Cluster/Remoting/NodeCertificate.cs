@@ -9,10 +9,11 @@ using Hhs.Model;
 
 namespace Hhs.Cluster.Remoting;
 
-/// <summary>Certificate of a node, and the authority that it judges others by, from PEM files. The next connection takes up a renewal.</summary>
+/// <summary>A node's TLS certificate and trusted authorities, loaded from PEM files. Renewed files take effect with the next connection.</summary>
 /// <remarks>
-/// A node is let in whose certificate chains to an authority of the file alone (the system's count for nothing), is for both ends of a connection, has a
-/// name of the list if there is one, and is not revoked. Nothing that a certificate names is fetched.
+/// Another node is accepted if its certificate chains to an authority in the CA file, allows the required use, has a listed name (if names
+/// are configured), and is not revoked.
+/// A node's certificate must allow both client and server authentication. The system's trust store is ignored, and URLs in certificates are never fetched.
 /// </remarks>
 internal sealed class NodeCertificate
 {
@@ -20,21 +21,21 @@ internal sealed class NodeCertificate
     private readonly TimeProvider _clock;
     private readonly RenewedFiles<Files> _files;
 
-    /// <param name="tls">Names the files.</param>
-    /// <param name="clock">The time by which the node's own certificate is judged.</param>
-    /// <param name="warn">Told of a renewal that cannot be used.</param>
-    /// <exception cref="ConfigurationException">A file is missing or not what it should be; the message says which and why.</exception>
+    /// <param name="tls">The settings that name the files.</param>
+    /// <param name="clock">The clock for checking the validity of the node's own certificate.</param>
+    /// <param name="warn">Receives a warning if renewed files cannot be used.</param>
+    /// <exception cref="ConfigurationException">A file is missing or invalid. The message names the file and the reason.</exception>
     public NodeCertificate(ClusterTlsSettings tls, TimeProvider? clock = null, Action<string>? warn = null)
     {
         (_tls, _clock) = (tls, clock ?? TimeProvider.System);
         _files = new([tls.Certificate, tls.Key, tls.Ca], Read, warn);
     }
 
-    /// <summary>Until when the certificate is good that is in use now.</summary>
+    /// <summary>The expiry time of the current certificate.</summary>
     public DateTimeOffset NotAfter => _files.Current().Own.TargetCertificate.NotAfter;
 
-    /// <summary>For a connection that begins now, at the end that was called.</summary>
-    /// <param name="refused">Told why, where the other is refused.</param>
+    /// <summary>Returns the TLS options for a new inbound connection.</summary>
+    /// <param name="refused">Receives the reason if the other node's certificate is refused.</param>
     public SslServerAuthenticationOptions AsServer(Action<string> refused)
     {
         var files = _files.Current();
@@ -46,13 +47,13 @@ internal sealed class NodeCertificate
             CertificateChainPolicy = PolicyFor(files, ClientAuthentication),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) => IsLetIn(certificate as X509Certificate2, chain, errors, refused),
             AllowRenegotiation = false,
-            AllowTlsResume = false,   // who was revoked since does not come back by an old session
+            AllowTlsResume = false,   // Without resumption, a revoked node cannot reconnect through an old TLS session.
         };
     }
 
-    /// <summary>For a connection that begins now, at the end that calls.</summary>
-    /// <param name="host">Whom.</param>
-    /// <param name="refused">Told why, where the other is refused.</param>
+    /// <summary>Returns the TLS options for a new outbound connection.</summary>
+    /// <param name="host">The host to connect to.</param>
+    /// <param name="refused">Receives the reason if the other node's certificate is refused.</param>
     public SslClientAuthenticationOptions AsClient(string host, Action<string> refused)
     {
         var files = _files.Current();
@@ -62,7 +63,7 @@ internal sealed class NodeCertificate
             ClientCertificateContext = files.Own,
             EnabledSslProtocols = Protocols,
             CertificateChainPolicy = PolicyFor(files, ServerAuthentication),
-            // Nodes are equal, and each is what it says by the authority's word: at which address it was found matters to nobody.
+            // Ignore a host name mismatch. All nodes have equal rights, so the authority's signature matters and the address does not.
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 IsLetIn(certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, refused),
             AllowRenegotiation = false,
@@ -118,7 +119,7 @@ internal sealed class NodeCertificate
         return files;
     }
 
-    // What others would refuse is refused here, where the operator reads it.
+    // Throws if other nodes would refuse this node's certificate, so that the operator sees the error on the affected node.
     private void RefuseUnlessGood(X509Certificate2 own, X509Certificate2Collection shown, Files files, string use)
     {
         using var chain = new X509Chain { ChainPolicy = PolicyFor(files, use) };
@@ -134,7 +135,7 @@ internal sealed class NodeCertificate
         try
         {
             using var inMemory = X509Certificate2.CreateFromPemFile(_tls.Certificate, _tls.Key);
-            // Windows cannot use a key that lives in memory only.
+            // Reload the certificate as PKCS#12, because Windows cannot use an ephemeral key for TLS.
             return X509CertificateLoader.LoadPkcs12(inMemory.Export(X509ContentType.Pkcs12), null);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
@@ -169,7 +170,7 @@ internal sealed class NodeCertificate
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
-            // A certificate can name addresses to fetch more from: a stranger's must not make us call anywhere.
+            // Certificates can contain download URLs, and an untrusted certificate must not make this node send requests.
             DisableCertificateDownloads = true,
             RevocationMode = X509RevocationMode.NoCheck,
         };
@@ -179,7 +180,7 @@ internal sealed class NodeCertificate
         return policy;
     }
 
-    // A stranger's certificate writes no lines of its own into the log.
+    // Replaces control characters, so that an untrusted certificate cannot inject lines into the log.
     private static string OnOneLine(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
 
     private static string Describe(X509ChainStatus[] status) =>

@@ -1,16 +1,17 @@
 namespace Hhs.Cluster.Remoting;
 
-/// <summary>Rate-limited log of refused connections: the same line once a minute, and how many others there were.</summary>
-/// <param name="say">Writes to the log.</param>
-/// <param name="clock">By which a minute passes.</param>
+/// <summary>Rate-limited log of refused connections. Each distinct line is written at most once a minute, with the count of suppressed lines.</summary>
+/// <param name="say">Writes a line to the log.</param>
+/// <param name="clock">The clock for the rate limit.</param>
 internal sealed class RefusalLog(Action<string> say, TimeProvider clock)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _said = new(StringComparer.Ordinal);
     private int _unsaid;
 
-    /// <param name="who">Its address.</param>
-    /// <param name="why">The reason.</param>
+    /// <summary>Logs a refused connection, unless the rate limit suppresses it.</summary>
+    /// <param name="who">The remote address.</param>
+    /// <param name="why">The reason for the refusal.</param>
     public void Say(string who, string why)
     {
         string what = $"{who} is not let in: {why}";

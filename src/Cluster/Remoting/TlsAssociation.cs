@@ -9,11 +9,11 @@ using Google.Protobuf;
 
 namespace Hhs.Cluster.Remoting;
 
-/// <summary>One connection with another node, which has shown who it is: frames in and out.</summary>
+/// <summary>An authenticated TLS connection to another node, which sends and receives Akka's frames.</summary>
 /// <remarks>
-/// Shape of a frame: length (4 bytes, little-endian), payload; as Akka's own transport writes it.
-/// The send queue is bounded: when it is full, <see cref="Write"/> refuses, and Akka tries again later.
-/// A node that leaves sends its queue, then reads until the other has closed too, or a time limit passes. Closing abruptly would lose what was sent.
+/// A frame is a four-byte little-endian length and the payload, as in Akka's own transport.
+/// The send queue is bounded. When it is full, <see cref="Write"/> returns false, and Akka retries later.
+/// A graceful close sends the queued frames, then reads until the other side closes or a timeout expires. An abrupt close would lose sent frames.
 /// </remarks>
 internal sealed class TlsAssociation : AssociationHandle
 {
@@ -22,7 +22,8 @@ internal sealed class TlsAssociation : AssociationHandle
     private readonly int _frameBytesMax;
     private readonly TimeSpan _flushWait;
     private readonly Action<TlsAssociation> _ended;
-    private readonly Channel<ByteString> _outbound = Channel.CreateUnbounded<ByteString>(new() { SingleReader = true });   // bounded by bytes
+    // Write limits this queue by its size in bytes.
+    private readonly Channel<ByteString> _outbound = Channel.CreateUnbounded<ByteString>(new() { SingleReader = true });
     private readonly CancellationTokenSource _torn = new();
     private readonly TaskCompletionSource _whenEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _waitingBytes;
@@ -34,7 +35,7 @@ internal sealed class TlsAssociation : AssociationHandle
     /// <summary>Completes when the connection is closed.</summary>
     public Task Ended => _whenEnded.Task;
 
-    /// <summary>Starts to send, and to read as soon as somebody listens.</summary>
+    /// <summary>Starts the send and receive loops. Receiving begins when Akka has registered a listener.</summary>
     public void Begin()
     {
         _ = WriteAsync();
@@ -51,7 +52,7 @@ internal sealed class TlsAssociation : AssociationHandle
     [Obsolete("Akka calls it; it is obsolete there.")]
     public override void Disassociate() => Leave();
 
-    /// <summary>Sends what waits, then closes.</summary>
+    /// <summary>Closes the connection gracefully, after sending the queued frames.</summary>
     public void Leave()
     {
         if (Interlocked.Exchange(ref _leaving, 1) != 0) return;
@@ -76,7 +77,7 @@ internal sealed class TlsAssociation : AssociationHandle
                 if (length > 0 && Volatile.Read(ref _leaving) == 0) listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(payload)));
             }
         }
-        catch (Exception)   // whatever it is, the connection is over
+        catch (Exception)   // Any failure ends the connection.
         {
             Close();
             listener?.Notify(new Disassociated(DisassociateInfo.Unknown));
@@ -118,7 +119,7 @@ internal sealed class TlsAssociation : AssociationHandle
         Volatile.Write(ref _leaving, 1);
         _outbound.Writer.TryComplete();
         _torn.Cancel();
-        _stream.Dispose();   // and the socket with it
+        _stream.Dispose();   // This also closes the socket.
         _ended(this);
         _whenEnded.TrySetResult();
     }

@@ -10,11 +10,11 @@ using Akka.Remote.Transport;
 
 namespace Hhs.Cluster.Remoting;
 
-/// <summary>TLS transport between nodes, in the place of Akka's.</summary>
+/// <summary>TLS transport between nodes, which replaces Akka's DotNetty transport.</summary>
 /// <remarks>
-/// Same section of settings (<c>akka.remote.dot-netty.tcp</c>), same frames, scheme <c>akka.ssl.tcp</c>.
-/// Akka's own fetches what a stranger's certificate names before anybody is asked, shuts the node down when a node that it calls shows a bad certificate,
-/// and offers TLS 1.0. Source: docs/decisions.md.
+/// It uses the same settings (<c>akka.remote.dot-netty.tcp</c>) and the same frames, with the scheme <c>akka.ssl.tcp</c>.
+/// Akka's own TLS is unsuitable for three reasons. It fetches URLs from untrusted certificates before any validation callback runs.
+/// It shuts the node down if a node that it connects to presents a bad certificate. It also offers TLS 1.0. Source: docs/decisions.md.
 /// </remarks>
 internal sealed class TlsTransport : Transport
 {
@@ -28,7 +28,7 @@ internal sealed class TlsTransport : Transport
     private Address? _local;
     private int _greeting;
 
-    /// <summary>Made by Akka.</summary>
+    /// <summary>Creates the transport. Akka calls this constructor.</summary>
     public TlsTransport(ActorSystem system, Config config)
     {
         (System, Config) = (system, config);
@@ -67,7 +67,7 @@ internal sealed class TlsTransport : Transport
         string shown = Config.GetString("public-hostname", "") is { Length: > 0 } name ? name : host;
         int port = Config.GetInt("public-port") is > 0 and var other ? other : ((IPEndPoint)_listening.LocalEndPoint!).Port;
         _local = new(Scheme, System.Name, Bracketed(shown), port);
-        // Nobody is let in before there is somebody to be told.
+        // No connection is accepted until Akka has registered its listener.
         var listener = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = AcceptAsync(_listening, listener.Task);
         return (_local, listener);
@@ -103,7 +103,7 @@ internal sealed class TlsTransport : Transport
         _listening?.Dispose();
         var all = _open.Keys.ToArray();
         foreach (var association in all) association.Leave();
-        await Task.WhenAll(all.Select(a => a.Ended)).ConfigureAwait(false);   // each ends by itself once flush-wait is over
+        await Task.WhenAll(all.Select(a => a.Ended)).ConfigureAwait(false);   // Each association closes by itself when the flush timeout expires.
         await _stopping.CancelAsync().ConfigureAwait(false);
         return true;
     }
@@ -124,15 +124,16 @@ internal sealed class TlsTransport : Transport
             }
             catch (SocketException failure) when (failure.SocketErrorCode == SocketError.OperationAborted)
             {
-                return;   // disposed of
+                return;   // The listening socket was disposed.
             }
             catch (SocketException failure)
             {
-                _log.Warning("No connection could be taken: {0}", failure.Message);   // out of descriptors, say
+                // For example, the process may have run out of file descriptors.
+                _log.Warning("No connection could be taken: {0}", failure.Message);
                 await Task.Delay(AfterTrouble, CancellationToken.None).ConfigureAwait(false);
                 continue;
             }
-            // Strangers at the port hold no more than so many connections, each for the time of a greeting.
+            // Limit concurrent handshakes, so that unauthenticated clients can hold only a bounded number of connections until the timeout.
             if (Interlocked.Increment(ref _greeting) > GreetingMax)
             {
                 Interlocked.Decrement(ref _greeting);
@@ -156,7 +157,7 @@ internal sealed class TlsTransport : Transport
             await stream.AuthenticateAsServerAsync(_certificate.AsServer(why => refusal = why), deadline.Token).ConfigureAwait(false);
             listener.Notify(new InboundAssociation(Opened(new(Scheme, System.Name, Bracketed(from), remote.Port), socket, stream)));
         }
-        catch (Exception failure)   // whatever a stranger's bytes make TLS say
+        catch (Exception failure)   // Untrusted input can make the TLS handshake throw any type of exception.
         {
             socket.Dispose();
             if (_stopping.IsCancellationRequested) return;
@@ -193,7 +194,7 @@ internal sealed class TlsTransport : Transport
         return new(found.FirstOrDefault(a => a.AddressFamily == AddressFamily.InterNetwork) ?? found[0], port);
     }
 
-    // As Akka's addresses have them.
+    // Puts an IPv6 address in brackets, as Akka addresses require.
     private static string Bracketed(string host) => IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{ip}]" : host;
 
     internal const string Scheme = "ssl.tcp";

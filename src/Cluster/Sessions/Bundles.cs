@@ -3,18 +3,18 @@ using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Batches of messages that are the same for several sessions.</summary>
-/// <remarks>Each session's own messages stay in order: a bundle is joined only behind the last that the session is in.</remarks>
+/// <summary>Groups identical messages for several sessions, so that each is sent to the other node only once.</summary>
+/// <remarks>Each session's messages stay in order, because a session is added only to a bundle that follows the session's previous bundle.</remarks>
 internal sealed class Bundles
 {
     private readonly List<(ReadOnlyMemory<byte> Message, List<Receiver> To)> _bundles = [];
     private readonly Dictionary<ReadOnlyMemory<byte>, int> _latest = new(SameBytes.Instance);
     private readonly Dictionary<long, int> _last = [];
 
-    /// <summary>What is to be sent, in this order.</summary>
+    /// <summary>The bundles, in the order in which they must be sent.</summary>
     public IEnumerable<ToPeers> All => _bundles.Select(b => new ToPeers(b.Message, b.To));
 
-    /// <summary>The message is for this session, after all that was added for it before.</summary>
+    /// <summary>Adds a message for a session, after all messages that were added for that session before.</summary>
     public void Add(Receiver to, ReadOnlyMemory<byte> message)
     {
         if (!_latest.TryGetValue(message, out int bundle) || (_last.TryGetValue(to.Route, out int last) && last >= bundle))
@@ -33,7 +33,8 @@ internal sealed class Bundles
 
         public bool Equals(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) => one.Span.SequenceEqual(other.Span);
 
-        // Peers choose what is in them, so all of it goes into the keyed hash that .NET has for texts of strangers. An odd last byte does not matter.
+        // Peers control the content, so the whole message is hashed with .NET's randomized string hash to resist collision attacks.
+        // An odd last byte is ignored.
         public int GetHashCode(ReadOnlyMemory<byte> message) => string.GetHashCode(MemoryMarshal.Cast<byte, char>(message.Span));
     }
 }

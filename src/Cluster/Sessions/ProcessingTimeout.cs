@@ -2,9 +2,11 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Time-out for messages that an object's channel has not processed; doubles with each loss.</summary>
-/// <remarks>To join anew is work, too: for a channel that is only behind, the time doubles with each loss until it has processed something.</remarks>
-/// <param name="first">The time that a channel has at first.</param>
+/// <summary>Per-object timeout for messages that a remote object's channel has not processed yet.</summary>
+/// <remarks>
+/// Rejoining adds load to a channel that is merely slow. So the timeout doubles after each expiry, up to a limit, until the channel processes a message.
+/// </remarks>
+/// <param name="first">The initial timeout.</param>
 internal sealed class ProcessingTimeout(TimeSpan first)
 {
     private readonly Dictionary<ContentHash, TimeSpan> _longer = [];

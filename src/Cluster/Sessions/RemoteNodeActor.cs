@@ -6,12 +6,13 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Outbox to another node: a message for several of its sessions crosses once.</summary>
+/// <summary>Outbox for the sessions of one other node. A message for several of those sessions crosses the network only once.</summary>
 /// <remarks>
-/// All that is said to a session passes through here, from its channel or by its <see cref="SessionProxyActor"/>, so that its order stays. Nothing waits:
-/// what a channel says at a time is bundled, and what it may have under way is its own affair, as with a session beside it.
-/// DistributedPubSub does not carry frontiers: it would gossip a registry entry for each object and node, loses messages without a sign, lets them overtake
-/// a session's others, and knows no windows (decision 064).
+/// Every message to such a session passes through this actor, from a channel or from the <see cref="SessionProxyActor"/>, which preserves the order.
+/// Nothing is buffered: each batch from a channel is bundled and sent at once. The channel applies its own flow control, as for a local session.
+/// DistributedPubSub is not used for announcing new entries.
+/// It would gossip a registry entry for each object and node, lose messages silently, reorder a session's messages, and lack flow control
+/// (decision 064).
 /// </remarks>
 internal sealed class RemoteNodeActor : ReceiveActor
 {
@@ -31,15 +32,15 @@ internal sealed class RemoteNodeActor : ReceiveActor
         Receive<Drained>(OnDrained);
     }
 
-    /// <summary>A session takes part in an object by this channel from now on.</summary>
-    /// <param name="Route">The taking part.</param>
-    /// <param name="Topic">The object.</param>
-    /// <param name="Peer">The proxy's name.</param>
-    /// <param name="Channel">The object's channel; null when it has none at present.</param>
-    /// <param name="Number">Which of those that there were.</param>
+    /// <summary>Registers a session's subscription to an object, or changes the subscription's channel.</summary>
+    /// <param name="Route">The id of the subscription.</param>
+    /// <param name="Topic">The object's id.</param>
+    /// <param name="Peer">The name of the session's proxy.</param>
+    /// <param name="Channel">The object's channel, or null if it currently has none.</param>
+    /// <param name="Number">The channel's generation, which increases with each change of channel.</param>
     internal sealed record Takes(long Route, string Topic, PeerId Peer, IActorRef? Channel, int Number);
 
-    /// <summary>The session takes part no more.</summary>
+    /// <summary>Removes a session's subscription to an object.</summary>
     internal sealed record Gone(long Route);
 
     private sealed class Part(Takes takes)

@@ -8,12 +8,12 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Channel of all objects that are at other nodes: connects sessions here with their proxies there.</summary>
+/// <summary>Local channel for all objects that run on other nodes. It connects this node's sessions to their proxies on those nodes.</summary>
 /// <remarks>
-/// A session that joins is announced through the shard region, which knows or decides where the object is; from then on it
-/// and its proxy are told directly. What a peer says is released when the far channel has processed it, and what
-/// that sends is reported as drained when it has left here: the bounds of a connection hold from end to end. What is lost (a
-/// node that dies, a message that never arrives) ends in joining anew.
+/// A session joins an object through the shard region, which locates or places the object. After that, this actor and the proxy communicate directly.
+/// Back-pressure works end to end. A peer's message is released only after the remote channel has processed it.
+/// A channel's message is reported as drained only after the local session has sent it.
+/// If a node dies or a message is lost, the sessions join the object again.
 /// </remarks>
 internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
 {
@@ -72,17 +72,18 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public Queue<(Route Route, int Channel, int Bytes)> Unsent { get; } = new();
     }
 
-    /// <summary>A session's taking part in one object.</summary>
+    /// <summary>One session's subscription to one remote object.</summary>
     private sealed class Route(long number, ContentHash topic, MeshProtocol.PeerJoined joined)
     {
         public long Number => number;
         public ContentHash Topic => topic;
         public MeshProtocol.PeerJoined Peer => joined;
         public IActorRef? Proxy { get; set; }
-        public IActorRef? Hub { get; set; }   // who speaks for that node
+        public IActorRef? Hub { get; set; }   // This is the RemoteNodeActor on the object's node, which receives the drain reports.
         public TimeSpan AskAgainAt { get; set; }
         public int Asked { get; set; }
-        public List<MeshProtocol.TopicMessage> Waiting { get; } = [];   // not released: the connection's receive window bounds it
+        // These messages are not released yet, so the connection's receive window bounds the list.
+        public List<MeshProtocol.TopicMessage> Waiting { get; } = [];
         public Dictionary<long, (Action Release, TimeSpan At)> Unprocessed { get; } = [];
         public long Received { get; set; }
     }
@@ -106,7 +107,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         Ask(route);
     }
 
-    // The region of a node that leaves ends only when it has passed on all that it holds. A join would hold it until the object has a new place.
+    // Sends a join request, except during shutdown. A leaving node's region stops only after forwarding all buffered messages.
+    // A join would therefore delay the shutdown until the object has moved.
     private void Ask(Route route)
     {
         if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null) return;
@@ -120,10 +122,10 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     {
         if (!_routes.TryGetValue(joined.Route, out var route))
         {
-            Sender.Tell(new Leave(joined.Topic, joined.Route));   // it has left meanwhile
+            Sender.Tell(new Leave(joined.Topic, joined.Route));   // The session has left meanwhile.
             return;
         }
-        if (route.Proxy is { } known && known.Equals(Sender)) return;   // asked twice
+        if (route.Proxy is { } known && known.Equals(Sender)) return;   // This is the response to a repeated join request.
         route.Proxy = Sender;
         Context.Watch(Sender);
         _sessions[route.Peer.Peer].Proxies.Add(Sender);
@@ -133,7 +135,7 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
 
     private void OnTopicMessage(MeshProtocol.TopicMessage message)
     {
-        if (!_byTopic.TryGetValue((message.Topic, message.Peer), out var route)) message.Release();   // it has left
+        if (!_byTopic.TryGetValue((message.Topic, message.Peer), out var route)) message.Release();   // The session has left the object.
         else if (route.Proxy is null) route.Waiting.Add(message);
         else Send(route, message);
     }
@@ -164,7 +166,7 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         session.Actor.Tell(new MeshProtocol.SendOnTopic(route.Peer.Topic, message));
     }
 
-    // A session reports what left in the order in which it was told, and names no topic.
+    // A session reports drained bytes in sending order and without a topic, so the queue attributes them to routes.
     private void OnDrained(Session session, int bytes)
     {
         while (bytes > 0 && session.Unsent.TryDequeue(out var first))
@@ -214,7 +216,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         if (lost.Count > 0) _topics.Tell(new TopicsActor.JoinAnew(lost));
     }
 
-    private static readonly TimeSpan DrainedAfter = TimeSpan.FromMilliseconds(5);   // a connection's window is a matter of round trips
+    // Keep the delay short, because it adds to the round trip of the send window.
+    private static readonly TimeSpan DrainedAfter = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
     private const int DoublingsMax = 3;

@@ -7,14 +7,14 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Registry of the <see cref="SessionProxyActor"/>s, and of the channel of each object here.</summary>
+/// <summary>Registry of the <see cref="SessionProxyActor"/>s on this node, and of the current channel of each local object.</summary>
 internal sealed class SessionProxiesActor : ReceiveActor
 {
     private readonly Dictionary<ContentHash, IActorRef> _channels = [];
     private readonly TopicSubscribers<IActorRef> _members = new();
     private readonly Dictionary<(IActorRef Node, PeerId Peer), IActorRef> _proxies = [];
-    private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];   // by their proxies
-    private readonly Dictionary<IActorRef, IActorRef> _hubs = [];   // of the nodes
+    private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];   // Maps each proxy to its remote session.
+    private readonly Dictionary<IActorRef, IActorRef> _hubs = [];   // Maps each remote node to its RemoteNodeActor.
     private long _count;
 
     public static Props Props() => Akka.Actor.Props.Create(() => new SessionProxiesActor());
@@ -37,10 +37,10 @@ internal sealed class SessionProxiesActor : ReceiveActor
         Receive<Terminated>(gone => OnTerminated(gone.ActorRef));
     }
 
-    /// <summary>This is the channel of an object that is here; null: it has none at present.</summary>
+    /// <summary>Announces the current channel of a local object. The channel is null if the object currently has none.</summary>
     internal sealed record ChannelIs(ContentHash Topic, IActorRef? Channel);
 
-    /// <summary>The object is not here any more.</summary>
+    /// <summary>Announces that an object has left this node.</summary>
     internal sealed record Part(ContentHash Topic);
 
     private void OnJoin(Join join)
@@ -65,7 +65,7 @@ internal sealed class SessionProxiesActor : ReceiveActor
     private void OnTerminated(IActorRef gone)
     {
         if (Forget(gone)) return;
-        // A node that is gone, or what spoke to it: then its sessions join anew.
+        // A remote node or its outbox has terminated. Stop that node's proxies, so that its sessions join again.
         var (node, hub) = _hubs.FirstOrDefault(h => h.Key.Equals(gone) || h.Value.Equals(gone));
         if (node is null) return;
         _hubs.Remove(node);
@@ -86,7 +86,7 @@ internal sealed class SessionProxiesActor : ReceiveActor
         return true;
     }
 
-    // It would have forgotten what it stands for: its session joins again when it is gone.
+    // Stop a failed proxy, because a restart would lose its subscriptions. The session joins again when the proxy terminates.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         Context.GetLogger().Error(failure, "A proxy failed");

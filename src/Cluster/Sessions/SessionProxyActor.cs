@@ -7,8 +7,10 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Proxy for a session of another node, to the channels of objects here. <see cref="RemoteNodeActor"/> carries what they answer.</summary>
-/// <remarks>Follows an object's channel from one to the next as a session does (SessionTopics), so that they hand over what was said meanwhile.</remarks>
+/// <summary>Proxy that represents another node's session to the channels of local objects. <see cref="RemoteNodeActor"/> carries their responses.</summary>
+/// <remarks>
+/// If an object's channel is replaced, the proxy switches as a local session does (SessionTopics). The old channel can then hand over unprocessed messages.
+/// </remarks>
 internal sealed class SessionProxyActor : ReceiveActor
 {
     private readonly IActorRef _node, _hub;
@@ -32,7 +34,8 @@ internal sealed class SessionProxyActor : ReceiveActor
         });
         Receive<Leave>(leave =>
         {
-            if (!_parts.TryGetValue(leave.Topic, out var part) || part.Route != leave.Route) return;   // has joined anew since
+            // The session has left already, or has joined again with a new route.
+            if (!_parts.TryGetValue(leave.Topic, out var part) || part.Route != leave.Route) return;
             _parts.Remove(leave.Topic);
             End(leave.Topic, part);
         });
@@ -47,7 +50,7 @@ internal sealed class SessionProxyActor : ReceiveActor
         Receive<MeshProtocol.Charge>(charge => _node.Tell(new Charged(_peer.Peer, charge.Why, charge.Points)));
     }
 
-    /// <summary>The session takes part in an object; null: which has no channel at present.</summary>
+    /// <summary>Subscribes the session to an object. The channel is null if the object currently has none.</summary>
     internal sealed record TakePart(Join Join, IActorRef? Channel);
 
     private sealed record Done(ContentHash Topic, long Number);
@@ -56,9 +59,10 @@ internal sealed class SessionProxyActor : ReceiveActor
     {
         public long Route => route;
         public IActorRef? Channel { get; set; }
-        public int Number { get; set; }   // of the channel, among those that there were
+        public int Number { get; set; }   // The channel's generation, which increases with each change of channel.
         public HashSet<long> Unprocessed { get; } = [];
-        public List<FromPeer> Early { get; } = [];   // said before there is a channel; not reported as processed, so bounded
+        // Messages that arrived while there was no channel. They are not acknowledged yet, so the receive window bounds the list.
+        public List<FromPeer> Early { get; } = [];
     }
 
     private void OnTakePart(TakePart take)
@@ -66,7 +70,7 @@ internal sealed class SessionProxyActor : ReceiveActor
         var (topic, route) = (take.Join.Topic, take.Join.Route);
         if (_parts.TryGetValue(topic, out var part) && part.Route >= route)
         {
-            if (part.Route == route) _node.Tell(new Joined(topic, route));   // asked twice
+            if (part.Route == route) _node.Tell(new Joined(topic, route));   // The join request was repeated.
             return;
         }
         if (part is not null) End(topic, part);
@@ -82,7 +86,7 @@ internal sealed class SessionProxyActor : ReceiveActor
         (part.Channel, part.Number) = (next, part.Number + 1);
         _hub.Tell(new RemoteNodeActor.Takes(part.Route, name, _self, next, part.Number));
         before?.Tell(new MeshProtocol.PeerLeft(name, _self, next), Self);
-        // The old channel hands over what it has not processed, or takes it with it: either way it is not waited for.
+        // Acknowledge the pending messages now, because the old channel either hands them over or drops them.
         foreach (long number in part.Unprocessed) _node.Tell(new Processed(part.Route, number));
         part.Unprocessed.Clear();
         if (next is null) return;
@@ -102,7 +106,8 @@ internal sealed class SessionProxyActor : ReceiveActor
 
     private void OnFromPeer(FromPeer from)
     {
-        if (!_parts.TryGetValue(from.Topic, out var part) || part.Route != from.Route) _node.Tell(new Processed(from.Route, from.Number));   // has left
+        // The session has left the object.
+        if (!_parts.TryGetValue(from.Topic, out var part) || part.Route != from.Route) _node.Tell(new Processed(from.Route, from.Number));
         else if (part.Channel is { } channel) PassOn(from, part, channel);
         else part.Early.Add(from);
     }

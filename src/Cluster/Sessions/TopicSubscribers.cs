@@ -2,8 +2,8 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Subscribers of topics, indexed both ways: a subscriber that ends costs as much as its own topics, however many others there are.</summary>
-/// <typeparam name="T">A subscriber.</typeparam>
+/// <summary>Subscribers of topics, indexed in both directions. The cost of removing a subscriber depends only on the number of its own topics.</summary>
+/// <typeparam name="T">The type of a subscriber.</typeparam>
 internal sealed class TopicSubscribers<T> where T : notnull
 {
     private readonly Dictionary<ContentHash, HashSet<T>> _subscribers = [];

@@ -11,12 +11,11 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Router between this node's mesh and the objects of all nodes.</summary>
+/// <summary>Router between this node's mesh and the objects on all nodes. It decides which channel receives each object's sync messages.</summary>
 /// <remarks>
-/// An object that is here has the channel that it opens; one that is elsewhere has <see cref="RemoteSessionsActor"/>. Whenever an object changes
-/// its place, the topic is closed and opened again: what peers and the old place had asked of one another is void, and peers
-/// that join anew say how they stand and are told. Other nodes learn by a message to all of an object that is new; since one can be
-/// lost, each also looks into the store now and then.
+/// A local object uses the channel that it opens itself. All remote objects use <see cref="RemoteSessionsActor"/>.
+/// When an object moves, its topic is closed and reopened. That cancels all pending requests, and the peers exchange their versions again when they rejoin.
+/// A broadcast announces each new object to the other nodes. Each node also polls the store, because a broadcast can be lost.
 /// </remarks>
 internal sealed class TopicsActor : ReceiveActor, IWithTimers
 {
@@ -27,7 +26,8 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     private readonly Dictionary<ContentHash, IActorRef> _here = [];
     private readonly HashSet<ContentHash> _elsewhere = [];
     private readonly HashSet<ContentHash> _leaving = [];
-    private readonly HashSet<ContentHash> _quiet = [];   // here or elsewhere
+    // The local and remote objects that are attachments, whose topics are opened as quiet topics.
+    private readonly HashSet<ContentHash> _quiet = [];
     private long _highest, _looks;
     private bool _isLooking, _isToLookAgain;
     private IActorRef _remote = ActorRefs.Nobody, _mediator = ActorRefs.Nobody;
@@ -49,16 +49,16 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         });
     }
 
-    /// <summary>This is the channel of what is elsewhere. Said first of all.</summary>
+    /// <summary>Provides the channel for remote objects. This must be the first message.</summary>
     internal sealed record Begin(IActorRef Remote);
 
-    /// <summary>The object is about to be stopped here, for another node to have it.</summary>
+    /// <summary>Announces that an object is about to stop on this node, so that another node can run it.</summary>
     internal sealed record Leaving(ContentHash Id);
 
-    /// <summary>The object is not here any more.</summary>
+    /// <summary>Announces that an object has left this node.</summary>
     internal sealed record Left(ContentHash Id);
 
-    /// <summary>The place of these is lost, or another one: peers are to join them anew.</summary>
+    /// <summary>Makes peers join these remote objects again, because the objects have moved or messages were lost.</summary>
     internal sealed record JoinAnew(IReadOnlyCollection<ContentHash> Ids);
 
     private sealed record LookAgain
@@ -68,7 +68,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private sealed record Stored(IReadOnlyList<NumberedObject> Objects)
     {
-        /// <summary>The store's attachments; null where they were not read, since that is needed only if an object is new.</summary>
+        /// <summary>The ids of the store's attachments. Null if they have not been read, which is necessary only when an object is new.</summary>
         public IReadOnlySet<ContentHash>? Quiet { get; init; }
     }
 
@@ -99,14 +99,14 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         Receive<LookAgain>(_ => Look());
         Receive<ClusterEvent.MemberUp>(_ =>
         {
-            // Until a message to all reaches all, what is made is not heard of everywhere.
+            // Poll twice more, because broadcasts do not reach a new member until the subscriptions have spread.
             Timers.StartSingleTimer(nameof(Soon), LookAgain.Instance, Soon);
             Timers.StartSingleTimer(nameof(Later), LookAgain.Instance, Later);
         });
         Receive<Stored>(OnStored);
         Receive<Status.Failure>(failure =>
         {
-            Context.GetLogger().Warning(failure.Cause, "The store did not say what it has");   // looked at again later
+            Context.GetLogger().Warning(failure.Cause, "The store did not say what it has");   // The next poll tries again.
             OnLooked();
         });
         Receive<SubscribeAck>(_ => { });
@@ -130,7 +130,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void Open(ContentHash id, IActorRef channel) => _mesh.Tell(new MeshProtocol.OpenTopic(id, channel) { IsQuiet = _quiet.Contains(id) });
 
-    // True if that is a change.
+    // Returns true if the flag has changed.
     private bool SetQuiet(ContentHash id, bool isQuiet) => isQuiet ? _quiet.Add(id) : _quiet.Remove(id);
 
     private void OnOpen(ContentHash id, IActorRef channel, bool isQuiet)
@@ -145,7 +145,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void OnClose(ContentHash id, IActorRef channel)
     {
-        if (!_here.TryGetValue(id, out var now) || !now.Equals(channel)) return;   // a successor has it
+        if (!_here.TryGetValue(id, out var now) || !now.Equals(channel)) return;   // A newer channel has replaced this channel.
         _here.Remove(id);
         _mesh.Tell(new MeshProtocol.CloseTopic(id, channel));
         _proxies.Tell(new SessionProxiesActor.ChannelIs(id, null));
@@ -161,14 +161,14 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void OnCarried(Carried carried)
     {
-        if (_here.ContainsKey(carried.Id)) return;   // our own message, or late
+        if (_here.ContainsKey(carried.Id)) return;   // The message is this node's own broadcast, or is outdated.
         bool hasChanged = SetQuiet(carried.Id, carried.IsQuiet);
         if (carried.IsOpen && (_elsewhere.Add(carried.Id) || hasChanged)) Open(carried.Id, _remote);
         else if (!carried.IsOpen && _elsewhere.Remove(carried.Id)) _mesh.Tell(new MeshProtocol.CloseTopic(carried.Id, _remote));
     }
 
-    // What is new has the highest numbers, but for objects that were acquired long before their first entry: now and then all are asked for.
-    // One look at a time, however slow the store is.
+    // Polls the store for new objects, with at most one query at a time. New objects usually have the highest numbers.
+    // An object that was acquired long before its first entry is the exception, so some polls read the whole list.
     private void Look()
     {
         _isToLookAgain = _isLooking;

@@ -3,12 +3,12 @@ using Akka.Configuration;
 
 namespace Hhs.Cluster;
 
-/// <summary>Address of a cluster's node: <c>HOST:PORT</c>, or <c>[IPv6]:PORT</c>.</summary>
-/// <param name="Host">A name or an address that the other nodes reach it by.</param>
-/// <param name="Port">0 takes a free one.</param>
+/// <summary>Address of a cluster node: <c>HOST:PORT</c> or <c>[IPv6]:PORT</c>.</summary>
+/// <param name="Host">A host name or IP address at which the other nodes can reach the node.</param>
+/// <param name="Port">The port, or 0 to choose a free port.</param>
 internal readonly record struct ClusterAddress(string Host, int Port)
 {
-    /// <exception cref="ConfigurationException">It is not of that form; the message names the key.</exception>
+    /// <exception cref="ConfigurationException">The text is not a valid address. The message names the configuration key.</exception>
     public static ClusterAddress Parse(string text, string key)
     {
         int colon = text.LastIndexOf(':');

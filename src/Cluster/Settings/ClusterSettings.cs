@@ -6,14 +6,14 @@ namespace Hhs.Cluster;
 /// <summary>Settings of a cluster. HOCON: <c>hhs.cluster</c>; cluster.conf explains each key.</summary>
 internal sealed record ClusterSettings(int NumberOfShards, TimeSpan LookAgain, TimeSpan LostAfter, TimeSpan LeftAfterFenced)
 {
-    /// <summary>Whether the configuration says where the node is in a cluster.</summary>
+    /// <summary>Returns true if the configuration sets <c>hhs.cluster.listen</c>.</summary>
     public static bool Names(Config config) => config.GetString("hhs.cluster.listen") is { Length: > 0 };
 
-    /// <summary>What <c>hhs.cluster.listen</c> and <c>hhs.cluster.seeds</c> say, in the words of Akka; nothing where the host app says it in those.</summary>
-    /// <param name="config">Which says it.</param>
-    /// <param name="scheme">How nodes talk: <c>akka.tcp</c> or <c>akka.ssl.tcp</c>.</param>
+    /// <summary>Translates <c>hhs.cluster.listen</c> and <c>hhs.cluster.seeds</c> to Akka's keys. The result is empty if <c>listen</c> is not set.</summary>
+    /// <param name="config">The configuration to read.</param>
+    /// <param name="scheme">The address scheme: <c>akka.tcp</c> or <c>akka.ssl.tcp</c>.</param>
     /// <param name="system">The name of the nodes' actor systems.</param>
-    /// <exception cref="ConfigurationException">An address is none.</exception>
+    /// <exception cref="ConfigurationException">An address is invalid, or there are neither seeds nor a discovery method.</exception>
     public static Config AkkaAddresses(Config config, string scheme, string system)
     {
         if (!Names(config)) return Config.Empty;
@@ -31,7 +31,7 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan LookAgain, T
             """);
     }
 
-    /// <exception cref="ConfigurationException">A value makes no sense; the message names the key.</exception>
+    /// <exception cref="ConfigurationException">A value is invalid. The message names the key.</exception>
     public static ClusterSettings FromConfig(Config config)
     {
         var read = new ConfigReader(config);

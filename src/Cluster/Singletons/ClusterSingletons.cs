@@ -6,10 +6,11 @@ using Hhs.Actors.Singletons;
 
 namespace Hhs.Cluster.Singletons;
 
-/// <summary>Cluster singletons: run at the oldest node, and at the next one when that leaves or dies.</summary>
+/// <summary>Host for Akka cluster singletons. A singleton runs on the oldest node, and moves to the next oldest when that node leaves or dies.</summary>
 /// <remarks>
-/// Every node starts it under the same name below the same actor; what it answers finds the one that runs. One that could not start (the store
-/// is away) is tried again; one that fails goes on with what it knows, since others have told it and would not tell it again.
+/// Every node starts the singleton with the same name under the same parent, and gets a proxy to the running instance.
+/// A singleton that fails to start, for example during a store outage, is retried with back-off.
+/// A singleton that fails later is resumed, because its state came from messages that would not be sent again.
 /// </remarks>
 internal sealed class ClusterSingletons : ISingletonHost
 {

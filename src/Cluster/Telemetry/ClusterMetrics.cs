@@ -24,7 +24,7 @@ internal static class ClusterMetrics
     {
         Members.Add(up);
         Unreachable.Add(unreachable);
-        Objects.Add(0);   // a node without objects has the series, too
+        Objects.Add(0);   // Add zero, so that a node without objects also reports this series.
     }
 
     public static void TakenUp() => Objects.Add(1);

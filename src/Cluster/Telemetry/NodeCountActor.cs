@@ -4,7 +4,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Cluster.Telemetry;
 
-/// <summary>Count of the cluster's nodes, for <see cref="ClusterMetrics"/>.</summary>
+/// <summary>Tracks how many of the cluster's nodes are up or unreachable, and reports the counts to <see cref="ClusterMetrics"/>.</summary>
 internal sealed class NodeCountActor : ReceiveActor
 {
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);

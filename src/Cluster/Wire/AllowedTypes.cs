@@ -3,8 +3,10 @@ using Hyperion;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>The types that messages of the facade are made of: by full names, whatever they are nested in.</summary>
-/// <param name="assemblies">The host app's, beside ours.</param>
+/// <summary>
+/// Allow list of the types in <see cref="FacadeSerializer"/> messages. It checks full names, including array elements and generic arguments.
+/// </summary>
+/// <param name="assemblies">The host app's assemblies, whose types are all allowed.</param>
 internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
 {
     private readonly HashSet<string> _assemblies = new(assemblies, StringComparer.Ordinal);
@@ -24,7 +26,7 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
             && Array.Exists(namespaces, n => name.FullName.StartsWith(n, StringComparison.Ordinal));
     }
 
-    // What messages are made of, and not what has sockets, files or actors.
+    // The name prefixes of message data for each assembly. They exclude the namespaces for sockets and files.
     private static readonly Dictionary<string, string[]> Ours = new(StringComparer.Ordinal)
     {
         ["Hhs.Actors"] = ["Hhs.Actors.Objects."],
@@ -48,9 +50,9 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
         "System.Tuple`2", "System.ValueTuple`2", "System.ValueTuple`3", "System.ValueTuple`4", "System.ValueTuple`5",
     };
 
-    // Hyperion writes %core% for it, in place of its name or behind it.
+    // Hyperion writes %core% instead of this assembly name, or after it.
     private const string Core = "System.Private.CoreLib";
 
-    // What the compiler makes of a collection expression, in whatever assembly it stands; it holds what it is given, and that is looked at too.
+    // The prefix of the types that the compiler generates for collection expressions, in any assembly. Their element types are checked separately.
     private const string CollectionExpression = "<>z__ReadOnly";
 }

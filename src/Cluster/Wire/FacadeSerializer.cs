@@ -13,18 +13,19 @@ using Hyperion.Internal;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Commands, questions and answers of the facade, as Hyperion writes them, of a closed list of types.</summary>
+/// <summary>Akka serializer for the commands, queries and results of object handles. It uses Hyperion with an allow list of types.</summary>
 /// <remarks>
-/// Akka's own Hyperion serializer has no filter that both writes and protects (docs/decisions.md). What came from peers
-/// once, payloads, travels as JSON and is read as strictly as from a peer.
-/// In the place of what cannot be written or read is an <see cref="ObjectProtocol.Refused"/> that says why: somebody waits for an answer.
+/// Akka's own Hyperion serializer has no type filter that is both usable and safe (docs/decisions.md).
+/// Payloads originally came from peers, so they are sent as JSON and parsed as strictly as a peer's input.
+/// A message that cannot be written or read is replaced by an <see cref="ObjectProtocol.Refused"/> with the reason, because a caller is
+/// waiting for a response.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class FacadeSerializer : SerializerWithStringManifest
 {
     private readonly Hyperion.Serializer _hyperion;
     private readonly long _bytesMax;
 
-    /// <summary>Made by Akka.</summary>
+    /// <summary>Creates the serializer. Akka calls this constructor.</summary>
     public FacadeSerializer(ExtendedActorSystem system) : base(system)
     {
         var config = system.Settings.Config;
@@ -56,7 +57,7 @@ namespace Hhs.Cluster.Wire;
             return bytes.Length <= _bytesMax ? bytes : Write(Refusal(RejectCode.OverLimit,
                 $"it has {bytes.Length} bytes, and akka.remote.dot-netty.tcp.maximum-frame-size allows for {_bytesMax}"));
         }
-        catch (Exception failure)   // Hyperion says in many ways that it cannot write
+        catch (Exception failure)   // Hyperion throws many exception types when it cannot serialize.
         {
             return Write(Refusal(RejectCode.Unsupported, failure.GetBaseException().Message));
         }
@@ -70,14 +71,14 @@ namespace Hhs.Cluster.Wire;
         return Read(from);
     }
 
-    /// <summary>Reads a message, which can have something behind it.</summary>
+    /// <summary>Reads one message from a stream, which may contain further data after the message.</summary>
     internal object Read(Stream from)
     {
         try
         {
             return _hyperion.Deserialize<object>(from);
         }
-        catch (Exception failure)   // nor has it one way to say that it cannot read
+        catch (Exception failure)   // Hyperion throws many exception types when it cannot deserialize.
         {
             from.Seek(0, SeekOrigin.End);
             return Refusal(RejectCode.Unsupported, failure.GetBaseException() is EvilDeserializationException { BadTypeString: var type }
@@ -97,7 +98,7 @@ namespace Hhs.Cluster.Wire;
 
     internal const string Version = "facade-1";
 
-    // What Akka puts around a message: two actors' paths and the manifests.
+    // The space reserved for Akka's envelope, which holds two actor paths and the manifests.
     private const int EnvelopeBytesMax = 16 << 10;
 
     // Surrogates replace values that are more than plain data, or that must be parsed as strictly as input from a peer.
@@ -130,7 +131,7 @@ namespace Hhs.Cluster.Wire;
 
     private sealed class JsonEntry(string payloadHash, byte[] payload, string[] prev)
     {
-        private readonly string _payloadHash = payloadHash;   // it depends on the object's rules
+        private readonly string _payloadHash = payloadHash;   // The hash is sent, because computing it requires the object's rule set.
         private readonly byte[] _payload = payload;
         private readonly string[] _prev = prev;
 
@@ -157,7 +158,7 @@ namespace Hhs.Cluster.Wire;
         public readonly string Id = id;
     }
 
-    // A type of the host app stays a name here: its rules are for the node that has the object.
+    // Placeholder for a host app's data type, of which only the name is sent. The node that runs the object has the implementation.
     private sealed class NamedType(string typeId) : IReplicatedType
     {
         public string TypeId => typeId;

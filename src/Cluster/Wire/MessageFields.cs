@@ -2,7 +2,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Fields of messages between nodes, beyond those that .NET's writer and reader have.</summary>
+/// <summary>Extensions of <c>BinaryWriter</c> and <c>BinaryReader</c> for the hashes, lists and enums in messages between nodes.</summary>
 internal static class MessageFields
 {
     public static void Put(this BinaryWriter to, ContentHash hash)
@@ -25,7 +25,7 @@ internal static class MessageFields
         foreach (var one in all) put(one);
     }
 
-    /// <summary>A number, and so many; each takes bytes that are there, so that a wrong number ends where they do.</summary>
+    /// <summary>Reads a count and then that many items. Nothing is preallocated, so a wrong count fails at the end of the data.</summary>
     public static List<T> List<T>(this BinaryReader from, Func<T> read)
     {
         int count = from.Read7BitEncodedInt();

@@ -3,11 +3,12 @@ using Hhs.Model;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Binary formats of messages between nodes, by manifest.</summary>
+/// <summary>Binary formats of messages between nodes, looked up by type or manifest.</summary>
 /// <remarks>
-/// A manifest names kind and version; a change of a format is a new manifest, read one release before it is written.
-/// Shape: fields in the order of the records, integers little-endian, those of lists seven bits a byte, hashes as 32 bytes, texts with a length
-/// in front, a message's bytes up to the end. Errors: <see cref="InvalidDataException"/> for what does not read; it is not guessed at.
+/// A manifest names a message's kind and version. A changed format needs a new manifest, and must be readable one release before it is written.
+/// Fields follow the order of their record. Integers are little-endian, or 7-bit encoded within lists.
+/// A hash takes 32 bytes, a string has a length prefix, and an embedded message extends to the end.
+/// Malformed data always causes an <see cref="InvalidDataException"/>.
 /// </remarks>
 internal sealed class MessageFormats(params MessageFormat[] formats)
 {
@@ -25,8 +26,8 @@ internal sealed class MessageFormats(params MessageFormat[] formats)
         return bytes.ToArray();
     }
 
-    /// <summary>Reads a message, which ends where the bytes do.</summary>
-    /// <exception cref="InvalidDataException">It is none, or of a version that is not known here.</exception>
+    /// <summary>Reads a message, which must use all remaining bytes.</summary>
+    /// <exception cref="InvalidDataException">The bytes are malformed, or the manifest is unknown.</exception>
     public object Read(byte[] bytes, string manifest, int start = 0)
     {
         if (!_byManifest.TryGetValue(manifest, out var format)) throw new InvalidDataException($"a message '{Reject.Excerpt(manifest)}' is not known here");
@@ -48,12 +49,12 @@ internal sealed class MessageFormats(params MessageFormat[] formats)
             : throw new ArgumentException($"{message.GetType()} is not said between nodes", nameof(message));
 }
 
-/// <summary>Format of one message: its name, and how it is written and read.</summary>
+/// <summary>Format of one message type: its manifest, and the functions that write and read it.</summary>
 internal sealed record MessageFormat(Type Type, string Manifest, Action<object, BinaryWriter> Write, Func<BinaryReader, object> Read)
 {
     public static MessageFormat Of<T>(string manifest, Action<T, BinaryWriter> write, Func<BinaryReader, T> read) where T : notnull =>
         new(typeof(T), manifest, (message, to) => write((T)message, to), from => read(from));
 
-    /// <summary>The format of a message that says nothing but its name.</summary>
+    /// <summary>Creates the format of a message without fields.</summary>
     public static MessageFormat Of<T>(string manifest, T only) where T : notnull => Of<T>(manifest, (_, _) => { }, _ => only);
 }

@@ -11,9 +11,11 @@ namespace Hhs.Cluster.Wire;
 /// <summary>Formats of messages about objects and peers' sessions.</summary>
 internal static class NodeMessageFormats
 {
-    /// <param name="facade">Writes and reads what is said to an object.</param>
+    /// <summary>Creates the formats.</summary>
+    /// <param name="facade">The serializer for the commands and queries that are sent to an object.</param>
     public static MessageFormats With(FacadeSerializer facade) => new(
-        Of<Carried>("carried-1",   // only attachments have more, here and in "open-1": so older nodes go on reading all else
+        // In this format and in "open-1", only attachments have the extra field. Older nodes can therefore still read all other messages.
+        Of<Carried>("carried-1",
             (m, to) => { to.Put(m.Id); to.Write(m.IsOpen); if (m.IsQuiet) to.Write(true); },
             from => new(from.Hash(), from.ReadBoolean(), from.HasMore() && from.ReadBoolean())),
         Of<Charged>("charged-1",
@@ -56,7 +58,7 @@ internal static class NodeMessageFormats
                 To: from.List(() => new Receiver(from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64(), from.Read7BitEncodedInt())),
                 Message: from.Rest())),
         Of("follow-lost-1", ObjectProtocol.FollowLost.Instance),
-        Of<ObjectProtocol.Grew>("grew-1",   // the entries are in the store, which is shared
+        Of<ObjectProtocol.Grew>("grew-1",   // The entries are not sent, because they are in the shared store.
             (m, to) => { to.Put(m.Id); to.Write(m.Count); }, from => new(from.Hash(), from.ReadInt32(), [])),
         Of<ObjectsProtocol.Create>("create-2",
             (m, to) => { to.Write(m.Rules?.Name ?? ""); to.Write(JsonText.Write(m.Payload)); },
@@ -78,12 +80,12 @@ internal static class NodeMessageFormats
                 to.Put(m.Id);
                 var awaited = m.Message as ObjectProtocol.Awaited;
                 to.Write(facade.ToBinary(awaited?.Question ?? m.Message));
-                // The time that is left travels, since the clocks of nodes differ. Older nodes ignore what follows the question.
+                // Send the remaining time instead of a deadline, because the nodes' clocks differ. Older nodes ignore the bytes after the request.
                 if (awaited is not null) to.Write((int)Math.Max(0, awaited.Left.TotalMilliseconds));
             },
             from => new(from.Hash(), Question(from, facade.Read(from.BaseStream)))));
 
-    // Nodes of earlier releases do not know the other.
+    // Nodes of earlier releases do not know RejectCode.OtherVersion.
     private static RejectCode CodeOf(Reject why) => why.Code == RejectCode.OtherVersion ? RejectCode.Unsupported : why.Code;
 
     private static object Question(BinaryReader from, object said) =>

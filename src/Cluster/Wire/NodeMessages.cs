@@ -5,75 +5,77 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Messages between nodes about objects and peers' sessions. Configurations name the interface, so it keeps its old name.</summary>
+/// <summary>
+/// Marker for messages between nodes about objects and sessions. It is unrelated to the relay, but keeps its name because configurations refer to it.
+/// </summary>
 internal interface IRelayMessage;
 
-/// <summary>Envelope to the node that has the object, or is to have it, through the shard region.</summary>
-/// <param name="Id">The object.</param>
-/// <param name="Message">A message of the objects' registry, or <see cref="Join"/>.</param>
+/// <summary>Envelope that the shard region routes to the node that runs the object, or that will run it.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="Message">A message for the object registry, or <see cref="Join"/>.</param>
 internal sealed record ToEntity(ContentHash Id, object Message) : IRelayMessage;
 
-/// <summary>Broadcast: the object can be asked for, or not any more.</summary>
+/// <summary>Broadcast that an object is now available for sync, or is no longer available.</summary>
 internal sealed record Carried(ContentHash Id, bool IsOpen, bool IsQuiet = false) : IRelayMessage;
 
-/// <summary>Broadcast: the block list or an object's audience has changed in the store.</summary>
+/// <summary>Broadcast that the block list or an object's allow list has changed in the store.</summary>
 internal sealed record SettingsChanged : IRelayMessage
 {
     public static readonly SettingsChanged Instance = new();
 }
 
-// The node with a peer's session -> the node with the object
+// Messages from the node with a peer's session to the node with the object
 
-/// <summary>A session takes part in the object. Answered by <see cref="Joined"/>, from the proxy that has the session's place from then on.</summary>
-/// <param name="Topic">The object.</param>
-/// <param name="Route">Names this taking part, among all of the sender's.</param>
-/// <param name="Peer">The session.</param>
-/// <param name="KeyId">Who is at its other end.</param>
-/// <param name="Kind">What software the peer may be.</param>
-/// <param name="TakesEntries">Whether it reads packed entries.</param>
-/// <param name="TakesParts">Whether it takes part in parts of objects.</param>
-/// <param name="TakesWide">Whether it reads entries with very many predecessors.</param>
-/// <param name="TakesRfc8785">Whether it reads entries whose payloads are hashed as RFC 8785 spells them.</param>
+/// <summary>Subscribes a session to an object. The session's proxy responds with <see cref="Joined"/>.</summary>
+/// <param name="Topic">The object's id.</param>
+/// <param name="Route">The id of this subscription, which is unique on the sending node.</param>
+/// <param name="Peer">The session's id.</param>
+/// <param name="KeyId">The identity of the peer.</param>
+/// <param name="Kind">The implementation that the peer may be running.</param>
+/// <param name="TakesEntries">True if the peer reads packed entries.</param>
+/// <param name="TakesParts">True if the peer supports partial sync.</param>
+/// <param name="TakesWide">True if the peer reads entries with very many predecessors.</param>
+/// <param name="TakesRfc8785">True if the peer reads entries whose payloads are hashed in the canonical form of RFC 8785.</param>
 internal sealed record Join(
     ContentHash Topic, long Route, PeerId Peer, KeyId KeyId, PeerKind Kind, bool TakesEntries = false, bool TakesParts = false, bool TakesWide = false,
     bool TakesRfc8785 = false) : IRelayMessage;
 
-/// <summary>The session takes part no more.</summary>
+/// <summary>Unsubscribes a session from an object.</summary>
 internal sealed record Leave(ContentHash Topic, long Route) : IRelayMessage;
 
-/// <summary>The session is over.</summary>
+/// <summary>Notifies a proxy that its session has ended.</summary>
 internal sealed record Ended : IRelayMessage
 {
     public static readonly Ended Instance = new();
 }
 
-/// <summary>Message of the peer. Answered by <see cref="Processed"/> with the number.</summary>
+/// <summary>A peer's message for an object. The proxy acknowledges it by <see cref="Processed"/> with the same number.</summary>
 internal sealed record FromPeer(ContentHash Topic, long Route, long Number, ReadOnlyMemory<byte> Message) : IRelayMessage;
 
-/// <summary>So many bytes of what channels have sent have left: for each taking part, with the number of the channel that came with them.</summary>
+/// <summary>Flow-control report of the bytes that sessions have sent to their peers, for each subscription and channel generation.</summary>
 internal sealed record Drained(IReadOnlyList<(long Route, int Channel, int Bytes)> Parts) : IRelayMessage;
 
-// The node with the object -> the node with a peer's session
+// Messages from the node with the object to the node with a peer's session
 
-/// <summary>The sender stands in for the session from now on.</summary>
+/// <summary>Confirms a <see cref="Join"/>. The sender is the proxy that now represents the session.</summary>
 internal sealed record Joined(ContentHash Topic, long Route) : IRelayMessage;
 
-/// <summary>The peer's message has been processed, or nobody will.</summary>
+/// <summary>Acknowledges that a peer's message has been processed or dropped.</summary>
 internal sealed record Processed(long Route, long Number) : IRelayMessage;
 
-/// <summary>Message to one peer or several.</summary>
-/// <param name="Message">What the channel says.</param>
-/// <param name="To">To whom.</param>
+/// <summary>A channel's message for one or more peers.</summary>
+/// <param name="Message">The bytes to send.</param>
+/// <param name="To">The sessions that send the bytes to their peers.</param>
 internal sealed record ToPeers(ReadOnlyMemory<byte> Message, IReadOnlyList<Receiver> To) : IRelayMessage;
 
-/// <summary>A session that is told something.</summary>
-/// <param name="Route">The taking part.</param>
-/// <param name="Number">1, 2, 3: a gap says that something was lost on the way.</param>
-/// <param name="Channel">Which of the object's channels it comes from; comes back with <see cref="Drained"/>.</param>
+/// <summary>One recipient of a <see cref="ToPeers"/> message.</summary>
+/// <param name="Route">The id of the session's subscription.</param>
+/// <param name="Number">The message's sequence number within the subscription, starting at 1. A gap shows that a message was lost.</param>
+/// <param name="Channel">The generation of the channel that sent the message. <see cref="Drained"/> returns this number.</param>
 internal readonly record struct Receiver(long Route, long Number, int Channel);
 
-/// <summary>The peer did something wrong.</summary>
+/// <summary>Gives penalty points to a peer that has misbehaved.</summary>
 internal sealed record Charged(PeerId Peer, Reject Why, int Points) : IRelayMessage;
 
-/// <summary>The object is at another node from now on.</summary>
+/// <summary>Notifies the session's node that the object has left the sending node.</summary>
 internal sealed record Parted(long Route) : IRelayMessage;

@@ -5,13 +5,15 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Akka serializer for messages about objects and peers' sessions, by <see cref="NodeMessageFormats"/>.</summary>
-/// <remarks>A <see cref="ToEntity"/> is the object's id and the message, whose manifest stands behind its own.</remarks>
+/// <summary>Akka serializer for messages about objects and sessions, in the formats of <see cref="NodeMessageFormats"/>.</summary>
+/// <remarks>
+/// A <see cref="ToEntity"/> is written as the object's id and the inner message. The inner manifest is appended to the envelope's manifest.
+/// </remarks>
 [EditorBrowsable(Never)] public sealed class RelaySerializer : SerializerWithStringManifest
 {
     private readonly MessageFormats _formats;
 
-    /// <summary>Made by Akka.</summary>
+    /// <summary>Creates the serializer. Akka calls this constructor.</summary>
     public RelaySerializer(ExtendedActorSystem system) : base(system) => _formats = NodeMessageFormats.With(new(system));
 
     /// <inheritdoc/>

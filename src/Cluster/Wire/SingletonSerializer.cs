@@ -3,8 +3,8 @@ using Akka.Serialization;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Akka serializer for messages to and from cluster singletons, by <see cref="SingletonFormats"/>.</summary>
-/// <remarks>Made by Akka.</remarks>
+/// <summary>Akka serializer for messages to and from cluster singletons, in the formats of <see cref="SingletonFormats"/>.</summary>
+/// <remarks>Akka creates the instance.</remarks>
 [EditorBrowsable(Never)] public sealed class SingletonSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <inheritdoc/>

@@ -8,11 +8,11 @@ using Hhs.Model.Types;
 
 namespace Hhs.Files.Archives;
 
-/// <summary>Export of objects with their logs into one file.</summary>
+/// <summary>Archive writer: exports objects with all their entries into one file.</summary>
 /// <remarks>
-/// The file is text, packed by gzip, with a JSON value a line. A head comes first, then each object with its entries.
-/// Their number comes last, which shows whether the file was cut off.
-/// An entry takes two lines: its name with its header, and its payload as it is stored.
+/// The file is gzip-compressed text with one JSON value on each line. The format version comes first, then each object with its entries.
+/// The last line has the number of entries, so that a reader detects a truncated file.
+/// An entry takes two lines: one with its hash and header, and one with its stored payload.
 /// </remarks>
 internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>? progress, CancellationToken cancel)
 {
@@ -28,11 +28,11 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
         await using (packed.ConfigureAwait(false))
         {
             var all = WithReferences(objects).Select(id => (Id: id, Rules: StoredReplica.RulesOf(id, journal))).ToArray();
-            // Earlier releases say of a later version that it is one, and know the rules of the oldest alone.
+            // Earlier releases know only the oldest rule set, and refuse a later format version. Write the old version if they can read all objects.
             bool isOld = all.All(one => one.Rules is null || one.Rules == RuleSet.D3c0937.Name);
             await WriteAsync(packed, Literal.Map.Of((Head, isOld ? VersionWithoutRules : Version))).ConfigureAwait(false);
             foreach (var (id, rules) in all) written.Add(await WriteAsync(packed, id, rules).ConfigureAwait(false));
-            // Last, so that an archive that is cut off has the objects.
+            // Attachments come last, so that a truncated archive still has the objects.
             if (attachments is not null) files = await attachments().ConfigureAwait(false);
             foreach (var id in files.Stored.Except(objects)) attached.Add(await WriteAsync(packed, id, rules: null).ConfigureAwait(false));
             await WriteAsync(packed, Literal.Map.Of((End, _entries))).ConfigureAwait(false);
@@ -40,7 +40,7 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
         return new(written) { Attachments = attached, IncompleteAttachments = files.Incomplete };
     }
 
-    // Those first by which others are judged.
+    // Returns the objects and their dependencies, with each dependency before the objects that need it.
     private List<ContentHash> WithReferences(IReadOnlyList<ContentHash> objects)
     {
         var all = new List<ContentHash>();

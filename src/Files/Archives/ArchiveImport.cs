@@ -11,19 +11,19 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Files.Archives;
 
-/// <summary>Import of an archive's objects into a store.</summary>
-/// <remarks>Whoever has sent the file is trusted no more than a peer: each entry is checked against its name, and judged by the rules of its object.</remarks>
+/// <summary>Archive reader: imports the objects of an archive into a store.</summary>
+/// <remarks>The file is trusted no more than a peer. Each entry is checked against its hash, and validated by the rules of its object.</remarks>
 internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from, IProgress<long>? progress, CancellationToken cancel)
 {
     private readonly List<ArchivedObject> _objects = [];
     private readonly HashSet<ContentHash> _attachments = [];
     private readonly List<Entry> _batch = [];
     private readonly LocalNames _names = new(journal);
-    // The names from before the import: it names each object once.
+    // The local names that existed before the import. One snapshot is enough, because the import names each object only once.
     private readonly Lazy<ILookup<ContentHash, string>> _given = new(() => new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name));
     private long _entries;
     private int _batchBytes, _earlyBytes;
-    private string? _rules;   // of the object at hand
+    private string? _rules;   // The name of the rule set of the object that is being read.
 
     public async Task<ArchiveReport> ReadAsync()
     {
@@ -36,7 +36,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         {
             return Report(await StoreRestAsync().ConfigureAwait(false) ?? damaged);
         }
-        catch (Exception cause)   // whatever it is, somebody has to know what is stored
+        catch (Exception cause)   // After any failure, the caller needs to know which objects are stored.
         {
             return Report(cause);
         }
@@ -45,7 +45,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     private ArchiveReport Report(Exception? stopped) =>
         new([.. _objects.Where(o => !_attachments.Contains(o.Id))], stopped) { Attachments = [.. _objects.Where(o => _attachments.Contains(o.Id))] };
 
-    // What stands before the damage is as good as ever.
+    // Stores the entries that were read before the damaged line, because they are valid. Returns the failure, or null.
     private async Task<Exception?> StoreRestAsync()
     {
         try
@@ -77,7 +77,8 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
             if (_objects is [.., { Entries: 0 }]) throw lines.Damaged("an object before it has no entries");
             if (line.Text(ArchiveExport.Object) is { } text && ContentHash.TryParse(text, out var id))
             {
-                _rules = line.Text(ArchiveExport.Rules) ?? RuleSet.D3c0937.Name;   // who knew no others has not said it. In types of ours it says nothing
+                // Archives of earlier releases name no rule set, because those releases knew only this one. Native types ignore the rule set.
+                _rules = line.Text(ArchiveExport.Rules) ?? RuleSet.D3c0937.Name;
                 if (!RuleSetResolver.IsSupported(_rules))
                     throw new InvalidDataException("an object follows rules that are not known here: install a newer release");
                 _objects.Add(new(id, line.Text(ArchiveExport.Name), 0, 0));
@@ -102,7 +103,8 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (_batch.Count % EntriesAtOnce == 0 || _batchBytes >= BytesAtOnce) await StoreAsync(isWhole: false).ConfigureAwait(false);
     }
 
-    // Where a disk was damaged, an entry stands before one that it needs, which has come again since: it waits for that, unless the object is whole.
+    // Stores the batch. If a damaged entry was fetched again, the archive can list that entry after its successors.
+    // The successors then remain in the batch until it arrives. Once the object has been read completely, a missing predecessor is an error.
     private async Task StoreAsync(bool isWhole = true)
     {
         while (_batch.Count > 0)
@@ -125,7 +127,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (_objects.Count > 0) _objects[^1] = _objects[^1] with { Name = NameOf(_objects[^1]) };
     }
 
-    // A name here is its owner's: one that is taken stays whose it is.
+    // Returns the object's local name, and assigns the archive's name if that is free. A name that is in use is never reassigned.
     private string? NameOf(ArchivedObject o)
     {
         if (_given.Value[o.Id].FirstOrDefault() is { } given) return given;

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Archives;
 
-/// <summary>The lines of an archive, each a JSON value of bounded length.</summary>
+/// <summary>Reads an archive line by line. Each line is a JSON value of limited length.</summary>
 internal sealed class ArchiveLines(Stream stream)
 {
     private byte[] _buffer = new byte[64 * 1024];
@@ -12,8 +12,8 @@ internal sealed class ArchiveLines(Stream stream)
     /// <summary>The number of the line that was read last, from 1.</summary>
     public int Number { get; private set; }
 
-    /// <summary>The next line; null at the end of the file.</summary>
-    /// <exception cref="InvalidDataException">It is damaged, or cut off.</exception>
+    /// <summary>Reads the next line. Returns null at the end of the file.</summary>
+    /// <exception cref="InvalidDataException">The line is damaged or truncated.</exception>
     public async ValueTask<Literal?> NextAsync(CancellationToken cancel)
     {
         Number++;
@@ -31,7 +31,7 @@ internal sealed class ArchiveLines(Stream stream)
         }
     }
 
-    /// <summary>Says that a line is not as it was written.</summary>
+    /// <summary>Creates the exception that reports the current line as damaged.</summary>
     public InvalidDataException Damaged(string why) => new($"line {Number} of the archive is damaged: {why}");
 
     private Literal Read(int length)
@@ -60,5 +60,5 @@ internal sealed class ArchiveLines(Stream stream)
         }
     }
 
-    private const int BytesMax = 4 * Limits.PayloadBytesMax;   // the longest header
+    private const int BytesMax = 4 * Limits.PayloadBytesMax;   // The longest possible entry header fits into this limit.
 }

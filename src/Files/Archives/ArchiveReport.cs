@@ -3,22 +3,20 @@ using Hhs.Model.Hashing;
 namespace Hhs.Files;
 
 /// <summary>Contents of an archive that was written or read.</summary>
-/// <param name="Objects">The objects, those first by which others are judged.</param>
-/// <param name="Stopped">
-/// Why it did not go on to the end: the file is damaged or cut off, an entry was refused, somebody has stopped it. Null where all is done.
-/// </param>
+/// <param name="Objects">The objects, with each dependency before the objects that need it.</param>
+/// <param name="Stopped">The reason why an import ended early: a damaged or truncated file, a refused entry, or cancellation. Null if it completed.</param>
 public sealed record ArchiveReport(IReadOnlyList<ArchivedObject> Objects, Exception? Stopped = null)
 {
-    /// <summary>The attachments that it has beside the objects.</summary>
+    /// <summary>The attachments that the archive contains in addition to the objects.</summary>
     public IReadOnlyList<ArchivedObject> Attachments { get; init; } = [];
 
-    /// <summary>How many attachments an export lacks, wholly or in part, since they are not here.</summary>
+    /// <summary>The number of attachments that are missing or incomplete in an export, because the node does not store them completely.</summary>
     public int IncompleteAttachments { get; init; }
 }
 
-/// <summary>An object of an archive.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Name">The name that it has here; null for none.</param>
-/// <param name="Entries">How many of its entries the archive has, as far as it was read.</param>
-/// <param name="New">How many of them were not here before.</param>
+/// <summary>An object in an archive.</summary>
+/// <param name="Id">The object's id.</param>
+/// <param name="Name">The object's local name on this node, or null if it has no name.</param>
+/// <param name="Entries">The number of the object's entries in the archive, as far as the archive was read.</param>
+/// <param name="New">The number of those entries that the import added to the store.</param>
 public sealed record ArchivedObject(ContentHash Id, string? Name, int Entries, int New);

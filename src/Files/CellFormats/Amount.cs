@@ -9,29 +9,31 @@ namespace Hhs.Files.Spelling;
 /// <param name="Behind">The text behind the number.</param>
 internal readonly partial record struct Amount(string Before, string Number, string Behind)
 {
-    /// <summary>The parts of a text; null if there is not exactly one number in it.</summary>
+    /// <summary>Splits a text into its number and the text around it. Returns null unless the text has exactly one number.</summary>
     public static Amount? In(string text)
     {
         text = Digits.Plain(text);
         int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
         if (first < 0) return null;
         bool followsMark = first > 0 && text[first - 1] is '.' or ',';
-        if (followsMark && (first == 1 || !char.IsLetter(text[first - 2]))) first--;   // .5 kg, and not Fr.5
+        // The mark belongs to the number in ".5 kg", but not in "Fr.5".
+        if (followsMark && (first == 1 || !char.IsLetter(text[first - 2]))) first--;
         string number = text[first..(last + 1)];
-        if (!NumberSpelling.IsNumber(number)) number = number.Replace(' ', '\u00a0');   // an amount is no telephone number
+        // In an amount, spaces separate thousands, because it cannot be a telephone number.
+        if (!NumberSpelling.IsNumber(number)) number = number.Replace(' ', '\u00a0');
         return NumberSpelling.IsNumber(number) ? new(text[..first], number, text[(last + 1)..]) : null;
     }
 
-    /// <summary>The number with its sign. Null where the text around it changes the value, as in 1.5k, 12.50 DR or &lt;5.</summary>
+    /// <summary>The number with its sign. Null if the surrounding text changes the value, as in 1.5k, 12.50 DR or &lt;5.</summary>
     public string? Signed => Changing().IsMatch($"{Before} {Behind}") || IsMillions || CanBeCents ? null : IsNegative ? $"-{Number}" : Number;
 
-    /// <summary>The letters and signs of the unit; empty for none.</summary>
+    /// <summary>The letters and symbols of the unit. Empty if there is no unit.</summary>
     public string Unit => string.Concat((Before + Behind).Where(unit => char.IsLetter(unit) || IsCurrency(unit) || unit is '%' or '‰'));
 
-    // 12,- and 12:- and 500/- have no cents.
+    // In "12,-", "12:-" and "500/-", the dash means zero cents and is not a minus sign.
     private bool IsNegative => Before.AsSpan().ContainsAny("-(") || Behind is ['-', ..] or [.., not ('.' or ',' or ':' or '/' or '-'), '-'];
 
-    // 5 m are metres, and £5m are not.
+    // "5 m" means metres, but "£5m" means millions.
     private bool IsMillions => Behind.Trim() is "m" or "b" && Before.Any(IsCurrency);
 
     // Fr. -.50 is half a franc.
@@ -39,7 +41,8 @@ internal readonly partial record struct Amount(string Before, string Number, str
 
     private static bool IsCurrency(char unit) => char.GetUnicodeCategory(unit) == UnicodeCategory.CurrencySymbol;
 
-    // Debit and credit have opposite signs for a bank and for its customer. A triangle is a loss in Japan, and a gain in a list of shares.
+    // Debit and credit have opposite signs for a bank and for its customer, so the sign is unknown.
+    // The same holds for a triangle, which is a loss in Japan and a gain in a list of shares.
     private const string Sides = "[SHDC]|(?i:dr|cr|db|debit|credit|soll|haben|af|bij)";
 
     private const string Multiples = "[kKMB]|[kKMT](?:EUR|CHF|USD|SEK)|T(?=€)|(?i:mn|bn|mio|mrd|mln|mld|mds?|mil|tsd|tkr|mkr|bin|rb|jt|lakhs?|lacs?|crores?"

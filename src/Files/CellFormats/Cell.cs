@@ -3,22 +3,24 @@ using Hhs.Model.Json;
 namespace Hhs.Files.Reading;
 
 /// <summary>A cell of a table.</summary>
-/// <param name="Text">What it says.</param>
-/// <param name="Value">What a workbook has it as: a number, or true or false, or a date as text. Null for a text that can be anything.</param>
+/// <param name="Text">The cell's text.</param>
+/// <param name="Value">The typed value from a workbook: a number, a boolean, or a date as a string. Null if the type must be inferred from the text.</param>
 internal readonly record struct Cell(string Text, Literal? Value = null)
 {
-    /// <summary>The number behind a date or time with a <see cref="Spelling.NumberFormat.IsLocal"/> format. Earlier releases stored that.</summary>
+    /// <summary>
+    /// The serial number of a date or time in a <see cref="Spelling.NumberFormat.IsLocal"/> format, or null. Earlier releases imported this number.
+    /// </summary>
     public string? Serial { get; init; }
 
-    /// <summary>Whether nothing stands in it.</summary>
+    /// <summary>True if the cell has no value and only whitespace.</summary>
     public bool IsEmpty => Value is null && Text.AsSpan().Trim(Spelling.CellText.Blanks).IsEmpty;
 
-    /// <summary>One with a formula whose result is not in the file.</summary>
+    /// <summary>Placeholder for a formula cell whose result is not stored in the file.</summary>
     public static readonly Cell NotCalculated = new("#FORMULA!");
 
-    /// <summary>Refuses a file by a cell that is too long.</summary>
+    /// <summary>Creates the exception that rejects a file because a cell is too long.</summary>
     public static ImportException TooLong() => new($"a cell has more than {UnitsMax} characters");
 
-    /// <summary>How long a cell can be; what is kept of one is much less.</summary>
+    /// <summary>The maximum length of a cell that is read, in UTF-16 code units. The limit for a stored value is much lower.</summary>
     public const int UnitsMax = 1 << 20;
 }

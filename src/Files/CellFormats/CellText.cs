@@ -4,18 +4,19 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>Types of cells by their text, and texts written so that they stay texts.</summary>
+/// <summary>Infers the type of a cell from its text, and escapes strings so that they are read back as strings.</summary>
 /// <remarks>
-/// An apostrophe in front says "this is text", to spreadsheets and here. It is put before what would otherwise be read as something else, a formula above all,
-/// and is taken away only before such a text: 't Hooft keeps his.
+/// A leading apostrophe marks a cell as text, both in spreadsheets and in this import.
+/// The export adds it to any string that would be read as another type, above all as a formula.
+/// The import removes it only from such strings, so the name 't Hooft keeps its apostrophe.
 /// </remarks>
 internal static partial class CellText
 {
-    /// <summary>What a cell can be; a text that is none of the others is a <see cref="Word"/>.</summary>
+    /// <summary>Inferred type of a cell. <see cref="Marked"/> is text escaped with an apostrophe, and <see cref="Word"/> is any other text.</summary>
     public enum Kind { Nothing, Marked, Number, Boolean, Date, Json, Word }
 
-    /// <summary>What a cell is taken for.</summary>
-    /// <param name="text">Its text, without blanks around it.</param>
+    /// <summary>Returns the inferred type of a cell.</summary>
+    /// <param name="text">The cell's trimmed text.</param>
     public static Kind Of(string text)
     {
         if (IsNothing(text)) return Kind.Nothing;
@@ -26,29 +27,29 @@ internal static partial class CellText
         return DateSpelling.Read(text, dayFirst: true) is not null || DateSpelling.Read(text, dayFirst: false) is not null ? Kind.Date : Kind.Word;
     }
 
-    /// <summary>Whether a text says that there is no value, such as n/a.</summary>
+    /// <summary>Returns true if a text is empty or a placeholder for a missing value, such as n/a.</summary>
     public static bool IsNothing(string text) => text.Length == 0 || NoValue.Contains(text);
 
-    /// <summary>Whether a text has to be marked, or somebody would take it for something else.</summary>
+    /// <summary>Returns true if a text needs a leading apostrophe, because a spreadsheet or the import would otherwise change it.</summary>
     public static bool NeedsMark(string text)
     {
-        text = text.TrimStart(Mark);   // one that has some already needs another just where the rest needs one
+        text = text.TrimStart(Mark);   // A text that starts with apostrophes needs another one exactly if the rest of the text does.
         if (text.Length == 0) return true;
         bool looksLikeFormula = text[0] is '=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠';
         if (looksLikeFormula || text.Trim(Blanks) != text || text.StartsWith("```", StringComparison.Ordinal)) return true;
         return Of(text) switch
         {
             Kind.Word => Guessed().IsMatch(text),
-            // One that stands as it is read is as good to a spreadsheet.
+            // A date in ISO format needs no apostrophe, because it is read back unchanged.
             Kind.Date => DateSpelling.Read(text, dayFirst: true) != text || DateSpelling.Read(text, dayFirst: false) != text,
             _ => true,
         };
     }
 
-    /// <summary>A text as a cell.</summary>
+    /// <summary>Escapes a string for a cell, with a leading apostrophe if necessary.</summary>
     public static string Write(string text) => NeedsMark(text) ? Mark + text : text;
 
-    /// <summary>The text of a cell that is one.</summary>
+    /// <summary>Returns the string in a text cell, without its escaping or surrounding whitespace.</summary>
     public static string Read(string cell) => cell switch
     {
         [Mark, .. var rest] when NeedsMark(rest) => rest,
@@ -57,7 +58,7 @@ internal static partial class CellText
         _ => cell.Trim(Blanks),
     };
 
-    /// <summary>True or false, as spreadsheets in several languages say it; null for anything else.</summary>
+    /// <summary>Parses a boolean as spreadsheets in several languages write it. Returns null for any other text.</summary>
     public static bool? Truth(string text)
     {
         if (text.Equals("true", StringComparison.OrdinalIgnoreCase) || True.Contains(text)) return true;
@@ -65,17 +66,17 @@ internal static partial class CellText
         return null;
     }
 
-    /// <summary>An array or a map; null for anything else.</summary>
+    /// <summary>Parses a JSON array or object. Returns null for any other text.</summary>
     public static Literal? Json(string text)
     {
         if (text is not ['[' or '{', ..] || !LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out _)) return null;
         return literal is Literal.Array or Literal.Map ? literal : null;
     }
 
-    /// <summary>What may stand around the text of a cell. Exports of fixed width fill up with NUL.</summary>
+    /// <summary>The characters that are trimmed from a cell. NUL is included because fixed-width exports pad with it.</summary>
     public static readonly char[] Blanks = [' ', '\t', '\r', '\n', '\u00a0', '\ufeff', '\0'];
 
-    /// <summary>Says that what follows is text.</summary>
+    /// <summary>The apostrophe that marks the rest of a cell as text.</summary>
     public const char Mark = '\'';
 
     private static readonly HashSet<string> NoValue = new(StringComparer.OrdinalIgnoreCase)
@@ -84,7 +85,7 @@ internal static partial class CellText
         "\\N", "#nv", "#wert!", "#valeur!", "#valor!", "#n/d", "#н/д", "#дел/0!", "#знач!",
     };
 
-    // In capitals, as spreadsheets have them: Vero is also a name.
+    // Only capitals match, as spreadsheets write them, because "Vero" is also a name.
     private static readonly HashSet<string> True = new(StringComparer.Ordinal)
     {
         "WAHR", "VRAI", "VERDADERO", "VERDADEIRO", "VERO", "WAAR", "SANT", "PRAWDA", "DOĞRU", "ИСТИНА",
@@ -92,7 +93,7 @@ internal static partial class CellText
 
     private static readonly HashSet<string> False = new(StringComparer.Ordinal) { "FALSCH", "FAUX", "FALSO", "ONWAAR", "FALSKT", "FAŁSZ", "YANLIŞ", "ЛОЖЬ" };
 
-    // 007 would lose its zeros, and 3-4, 10:12, 12 a or SEPT2 become dates and times.
+    // Spreadsheets would strip the zeros of 007, and would convert 3-4, 10:12, 12 a and SEPT2 to dates and times.
     private const string Month = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*";
 
     [GeneratedRegex(

@@ -3,17 +3,17 @@ using System.Text.RegularExpressions;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>Dates as people and spreadsheets write them, as ISO 8601 has them: 2024-12-31, or 2024-12-31T14:30:00.</summary>
-/// <remarks>A time with an offset keeps that.</remarks>
+/// <summary>Converts dates as people and spreadsheets write them to ISO 8601, such as 2024-12-31 or 2024-12-31T14:30:00.</summary>
+/// <remarks>A time keeps its UTC offset.</remarks>
 internal static partial class DateSpelling
 {
-    /// <summary>The date of a cell; null if it is none in this order of day and month.</summary>
+    /// <summary>Returns a cell's date in ISO format, or null if the text is not a date in the given order of day and month.</summary>
     public static string? Read(string text, bool dayFirst)
     {
         if (text.Length is < 6 or > LengthMax) return null;
         text = Digits.Plain(text);
         if (!text.AsSpan().ContainsAnyInRange('0', '9')) return null;
-        bool looksLikeIso = text is [_, _, _, _, '-', _, _, '-', _, _];   // most are so
+        bool looksLikeIso = text is [_, _, _, _, '-', _, _, '-', _, _];   // This is a fast path for the most common format.
         if (looksLikeIso && DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _)) return text;
         int year, month, day;
         Match match;
@@ -21,7 +21,7 @@ internal static partial class DateSpelling
         {
             int first = Number(match, "a"), second = Number(match, "b"), third = Number(match, "c");
             if (match.Groups["a"].Length == 4) (year, month, day) = (first, second, match.Groups["c"].Length <= 2 ? third : 0);
-            // 24-01-31 can begin with the year, and no one writes 12.31.2024.
+            // 24-01-31 is rejected because it may begin with the year. A date with dots never begins with the month.
             else if (match.Groups["a"].Length > 2 || match.Groups["c"].Length == 3) return null;
             else if (match.Groups["c"].Length < 3 && match.Groups["s"].Value == "-") return null;
             else (year, month, day) = dayFirst || match.Groups["s"].Value == "." ? (Year(third), second, first) : (Year(third), first, second);
@@ -41,16 +41,16 @@ internal static partial class DateSpelling
         return Time(time) is { } written ? $"{date}T{written}" : null;
     }
 
-    /// <summary>Whether a date can be a version, such as 1.2.10.</summary>
+    /// <summary>Returns true if a date could also be a version number, such as 1.2.10.</summary>
     public static bool CanBeVersion(string text) => Version().IsMatch(text);
 
-    /// <summary>Whether the offset of a date's time can be a second time, as in 2024-12-31 10:00-11:00.</summary>
+    /// <summary>Returns true if the UTC offset could also be the end of a time range, as in 2024-12-31 10:00-11:00.</summary>
     public static bool CanBePeriod(string text) => Period().IsMatch(text);
 
-    /// <summary>Whether a date that ends with a short year can also begin with one, such as 24/12/25.</summary>
+    /// <summary>Returns true if the two-digit year could be at either end of a date, as in 24/12/25.</summary>
     public static bool CanBeginWithYear(string text) => ShortYear().IsMatch(text);
 
-    /// <summary>A date of a workbook.</summary>
+    /// <summary>Formats a workbook's date in ISO format. The time is omitted at midnight.</summary>
     public static string Write(DateTime date) =>
         date.ToString(date.TimeOfDay == TimeSpan.Zero ? "yyyy-MM-dd" : "yyyy-MM-dd'T'HH:mm:ss.FFF", CultureInfo.InvariantCulture);
 
@@ -78,7 +78,7 @@ internal static partial class DateSpelling
 
     private static int Number(Match match, string group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
 
-    // As spreadsheets take two digits.
+    // Expands a two-digit year as spreadsheets do.
     private static int Year(int year) => year switch
     {
         < 30 => 2000 + year,
@@ -89,7 +89,7 @@ internal static partial class DateSpelling
     private const int LengthMax = 48;
     private const RegexOptions Plain = RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
 
-    // Russian and Bulgarian have a word for "year" behind it.
+    // Russian and Bulgarian dates end with an abbreviation of "year".
     private const string End = @"(?:\s?г\.)?(?:,? +(?<time>[0-9].*))?$";
 
     [GeneratedRegex(@"^(?:[1-9][0-9]?\.[1-9][0-9]?\.[0-9][0-9]|[0-9]{1,2}[./][0-9]{1,2}[./][0-9])$", Plain)]
@@ -106,18 +106,18 @@ internal static partial class DateSpelling
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Numeric();
 
-    // 2024年12月31日, 2024. 12. 31. and 31. 12. 2024
+    // Matches 2024年12月31日, 2024. 12. 31. and 31. 12. 2024.
     [GeneratedRegex(@"^(?:(?<y>[0-9]{4})[.年년] ?(?<m>[0-9]{1,2})[.月월] ?(?<d>[0-9]{1,2})[.日일]?"
         + @"|(?<d>[0-9]{1,2})\. ?(?<m>[0-9]{1,2})\. ?(?<y>[0-9]{4})\.?)" + End, Plain)]
     private static partial Regex Spaced();
 
-    // 31 Dec 2024, 31. Dezember 2024, 31 de dezembro de 2024, 31DEC2024 and December 31st, 2024
+    // Matches 31 Dec 2024, 31. Dezember 2024, 31 de dezembro de 2024, 31DEC2024 and December 31st, 2024.
     [GeneratedRegex(@"^(?:(?<d>[0-9]{1,2})(?:\.|st|nd|rd|th|er)?[ /-](?:de )?(?<m>\p{L}{3,10})\.?[ /-](?:de )?"
         + @"|(?<d>[0-9]{2})(?<m>[A-Za-z]{3})(?=[0-9]{4})"
         + @"|(?<m>\p{L}{3,10})\.? (?<d>[0-9]{1,2})(?:st|nd|rd|th)?(?:, ?| (?=[0-9]{4})))(?<y>[0-9]{4}|[0-9]{2})" + End, Plain)]
     private static partial Regex Named();
 
-    // Only a time with seconds has a short offset: 10:00-11 is an hour.
+    // A short offset is accepted only after seconds, because 10:00-11 is a time range.
     [GeneratedRegex(@"^(?<h>[0-9]{1,2}):(?<m>[0-9][0-9])(?::(?<s>[0-9][0-9])(?<part>[.,][0-9]{1,7})?)?(?:\s?(?<half>[AaPp])\.?[Mm]\.?)?"
         + @"(?<offset>Z| UTC| GMT|[+-][0-9][0-9]:[0-9][0-9]|(?(s) ?[+-](?:0[0-9]|1[0-4])(?::?[0-9][0-9])?|(?!)))?$", Plain)]
     private static partial Regex Clock();

@@ -2,24 +2,26 @@ using System.Text;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>Digits of any script, and the signs between them, as ASCII has them: ١٢٫٥, १२.५ and １２．５ are 12.5.</summary>
+/// <summary>Converts the digits and number signs of any script to ASCII. For example, ١٢٫٥, १२.५ and １２．５ all become 12.5.</summary>
 internal static class Digits
 {
-    /// <summary>A text with such digits and signs, and without marks of the writing direction. A text without digits stays as it is.</summary>
+    /// <summary>
+    /// Returns the text with ASCII digits and signs, and without bidirectional control characters. A text without digits is returned unchanged.
+    /// </summary>
     public static ReadOnlySpan<char> Plain(ReadOnlySpan<char> text)
     {
         if (Ascii.IsValid(text) || !AreIn(text)) return text;
         var plain = new StringBuilder(text.Length);
         for (int i = 0; i < text.Length; i++)
         {
-            // In Switzerland –.50 is half a franc.
+            // In Switzerland, –.50 is half a franc, so this dash must not become a minus sign.
             if (text[i..] is ['–', '.' or ',', ..]) plain.Append('–');
             else if (!Directions.Contains(text[i])) plain.Append(Plain(text[i]));
         }
         return plain.ToString();
     }
 
-    /// <summary>The same for a string.</summary>
+    /// <summary>Returns the string with ASCII digits and signs. An unchanged string is not copied.</summary>
     public static string Plain(string text) => Plain(text.AsSpan()) is var plain && plain.SequenceEqual(text) ? text : plain.ToString();
 
     private static bool AreIn(ReadOnlySpan<char> text)
@@ -30,7 +32,7 @@ internal static class Digits
 
     private static char Plain(char unit) => unit switch
     {
-        >= '！' and <= '～' => (char)(unit - '！' + '!'),   // as wide as a Chinese character
+        >= '！' and <= '～' => (char)(unit - '！' + '!'),   // These are the full-width forms of ASCII characters.
         '−' or '–' or '\u2010' or '\u2011' or '\u2012' => '-',
         '\u066b' => '.',    // Arabic decimal separator
         '\u066c' => '\'',   // Arabic thousands separator

@@ -1,9 +1,9 @@
 namespace Hhs.Files.Spelling;
 
-/// <summary>Names of months, whole or shortened.</summary>
+/// <summary>Recognizes full and abbreviated month names in several languages.</summary>
 internal static class MonthNames
 {
-    /// <summary>The month from 1 to 12 whose name begins so; 0 if there is none, or more than one.</summary>
+    /// <summary>Returns the month from 1 to 12 whose name starts with the given text. Returns 0 if no month or more than one month matches.</summary>
     public static int Find(string name)
     {
         int found = 0;
@@ -12,14 +12,14 @@ internal static class MonthNames
             for (int month = 1; month <= language.Length; month++)
             {
                 if (!language[month - 1].StartsWith(name, StringComparison.OrdinalIgnoreCase)) continue;
-                if (found != 0 && found != month) return 0;   // juin and juillet
+                if (found != 0 && found != month) return 0;   // For example, "jui" matches both juin and juillet.
                 found = month;
             }
         }
         return found;
     }
 
-    // Not Polish, Czech or Croatian: listopad is November in two of them, and October in the third.
+    // Polish, Czech and Croatian are omitted, because "listopad" is November in the first two and October in Croatian.
     private static readonly string[][] Languages = Array.ConvertAll(
     [
         "January February March April May June July August September October November December",

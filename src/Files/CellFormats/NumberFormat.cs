@@ -6,8 +6,8 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>Number format of a workbook's cell, as far as it tells what the number is: a date, a time, a duration, a code.</summary>
-/// <param name="format">The format as the workbook has it, such as <c>d/m/yyyy</c>, <c>[h]:mm</c> or <c>000\-00</c>; null for none.</param>
+/// <summary>Number format of a workbook cell. It determines whether the cell's number is a date, a time, a duration or a code such as a postcode.</summary>
+/// <param name="format">The workbook's format string, such as <c>d/m/yyyy</c>, <c>[h]:mm</c> or <c>000\-00</c>. Null if the cell has no format.</param>
 internal sealed partial class NumberFormat(string? format)
 {
     private enum Kind { Number, Date, DateAndTime, Time, Duration, Code }
@@ -16,18 +16,18 @@ internal sealed partial class NumberFormat(string? format)
     private readonly string _plain = Literals().Replace(Known(format), "").Split(';')[0].ToLowerInvariant();
     private Kind? _kind;
 
-    /// <summary>Whether the workbook has only the number of this format, which the language of the spreadsheet explains.</summary>
+    /// <summary>True for a built-in format that the workbook identifies only by number, and whose meaning depends on the spreadsheet's language.</summary>
     public bool IsLocal { get; init; }
 
-    /// <summary>A number as somebody sees it.</summary>
-    /// <param name="value">What the workbook has.</param>
-    /// <param name="from1904">Whether its days are counted from 1904, as old Macs did.</param>
+    /// <summary>Converts a workbook's number to the cell that a user sees.</summary>
+    /// <param name="value">The number stored in the workbook.</param>
+    /// <param name="from1904">True if the workbook counts days from 1904, as old Macs did.</param>
     public Cell Show(double value, bool from1904 = false) =>
         IsLocal ? Shown(value, from1904) with { Serial = value.ToString(CultureInfo.InvariantCulture) } : Shown(value, from1904);
 
     private Cell Shown(double value, bool from1904) => (_kind ??= Find()) switch
     {
-        // One number is a format of dates in Japan, and of times in China.
+        // The same built-in format number means a date in Japan and a time in China.
         Kind.DateAndTime when IsLocal && value is >= 0 and < 1 => new(Time(Milliseconds(value))),
         Kind.Date or Kind.DateAndTime when value is >= 0 and < DaysMax => Date(value + (from1904 ? DaysTo1904 : 0)),
         Kind.Time when value >= 0 => new(Time(Milliseconds(value) % Milliseconds(1))),
@@ -36,7 +36,7 @@ internal sealed partial class NumberFormat(string? format)
         _ => new(value.ToString(CultureInfo.InvariantCulture), double.IsFinite(value) ? (Literal)value : null),
     };
 
-    /// <summary>A date as somebody sees it; of a time of day, on any day.</summary>
+    /// <summary>Converts a workbook's date to the cell that a user sees. If the format shows only a time of day, the day is ignored.</summary>
     public Cell Show(DateTime date)
     {
         if ((_kind ??= Find()) is Kind.Number or Kind.Code)
@@ -48,16 +48,18 @@ internal sealed partial class NumberFormat(string? format)
         return Show(days < 61 ? days - 1 : days);
     }
 
-    /// <summary>A date or a time of a strict workbook as somebody sees it: 2024-12-31, 2024-12-31T08:30:00, 08:29:59.99999999999.</summary>
+    /// <summary>
+    /// Converts an ISO date or time of a Strict Open XML workbook to a cell. Examples are 2024-12-31, 2024-12-31T08:30:00 and 08:29:59.99999999999.
+    /// </summary>
     public Cell Show(string iso)
     {
         int point = iso.IndexOf('.', StringComparison.Ordinal);
-        string text = point < 0 ? iso : iso[..Math.Min(iso.Length, point + 8)];   // .NET reads no smaller parts of a second
+        string text = point < 0 ? iso : iso[..Math.Min(iso.Length, point + 8)];   // .NET parses at most seven decimals of a second.
         if (!DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.NoCurrentDateDefault, out var date)) return new(iso);
         return date.Year > 1 ? Show(date) : Show(date.TimeOfDay.TotalDays);
     }
 
-    // No spreadsheet has longer ones, and each cell is shown by all of it.
+    // Ignores formats over 255 characters. No spreadsheet writes them, and the cost of formatting each cell grows with the length.
     private static string Known(string? format) => format is { Length: <= 255 } ? format : "";
 
     private Kind Find()
@@ -74,14 +76,14 @@ internal sealed partial class NumberFormat(string? format)
 
     private Cell Date(double days)
     {
-        // Of a day that nobody has entered; and 1900 had no 29 February, though spreadsheets count one.
+        // Spreadsheets show a date of zero as 1900-01-00. They also count a 29 February 1900, which did not exist.
         if (days < 1) return new("1900-01-00");
         var date = DateTime.FromOADate(days < 60 ? days + 1 : days);
         string text = DateSpelling.Write(_kind == Kind.Date ? date.Date : date);
         return new(text, text);
     }
 
-    // Hours and minutes, and seconds where they are shown.
+    // Formats hours and minutes, and also seconds if the format shows them.
     private string Time(long milliseconds)
     {
         long hours = milliseconds / Milliseconds(1d / 24);
@@ -92,7 +94,7 @@ internal sealed partial class NumberFormat(string? format)
         return hours.ToString(_plain.Contains("hh", StringComparison.Ordinal) ? "00" : "0", CultureInfo.InvariantCulture) + ":" + rest;
     }
 
-    // 00000 shows a number with its leading zeros, and 000-00 with what stands between its digits. Blanks and the like only part thousands.
+    // Returns true for a code format: 00000 adds leading zeros, and 000-00 adds characters between the digits. Thousands separators do not count.
     private static bool IsCode(string section)
     {
         var parts = Parts().Matches(section).ToArray();
@@ -103,7 +105,7 @@ internal sealed partial class NumberFormat(string? format)
 
     private string Code(double value)
     {
-        // Telephones with and without an area code: [<=9999999]000-0000;(000) 000-0000
+        // A format for telephone numbers chooses its section by the value: [<=9999999]000-0000;(000) 000-0000
         bool isBeyondFirst = _sections.Length > 1
             && UpTo().Match(_sections[0]) is { Success: true } limit
             && value > double.Parse(limit.Groups["most"].ValueSpan, CultureInfo.InvariantCulture);
@@ -127,14 +129,14 @@ internal sealed partial class NumberFormat(string? format)
     private static long Milliseconds(double days) => (long)Math.Round(days * 86_400_000);
 
     private static readonly DateTime Origin = new(1899, 12, 30);
-    private const double DaysMax = 2_958_466, CodeMax = 1e15;   // the year 10000
+    private const double DaysMax = 2_958_466, CodeMax = 1e15;   // DaysMax is the serial number of the first day of the year 10000.
     private const int DaysTo1904 = 1462;
     private const string Thousands = " .,'’\u00a0\u202f";
 
     [GeneratedRegex("(?:\"[^\"]*\"|\\\\.|[^;])+", RegexOptions.ExplicitCapture)]
     private static partial Regex Sections();
 
-    // What only stands there: texts, colours, currencies, blanks as wide as a character.
+    // Matches the parts of a format that are only decoration: quoted text, colours, currencies, padding and AM/PM.
     [GeneratedRegex("\"[^\"]*\"|\\\\.|_.|\\*.|\\[(?![hHmMsS]+\\])[^\\]]*\\]|[aA][mM]?/[pP][mM]?", RegexOptions.ExplicitCapture)]
     private static partial Regex Literals();
 

@@ -3,18 +3,18 @@ using System.Net;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>Numbers as people and spreadsheets write them: 1,234.50, 1.234,50, 1'234.50, 1,23,456, (12), 12-, +12, 1.2E+03.</summary>
+/// <summary>Parses and writes numbers as people and spreadsheets do: 1,234.50, 1.234,50, 1'234.50, 1,23,456, (12), 12-, +12, 1.2E+03.</summary>
 /// <remarks>
-/// Leading zeros, and whole numbers of more than 15 digits, are those of codes: a number would lose them.
-/// A blank between thousands has to be one that does not break, unless there are decimals.
-/// 555 123 456 can be a telephone, and 192.168.100.200 is an address.
+/// Digits with leading zeros and integers of more than 15 digits are treated as codes, because a number would lose digits.
+/// Without decimals, a space between thousands must be a special space such as a non-breaking one, because 555 123 456 can be a telephone number.
+/// An IP address such as 192.168.100.200 is not a number either.
 /// </remarks>
 internal static class NumberSpelling
 {
-    /// <summary>Reads a number; false if it is none by this decimal mark.</summary>
-    /// <param name="text">The cell, without blanks around it.</param>
-    /// <param name="mark">What stands before the decimals: a point or a comma.</param>
-    /// <param name="value">The number.</param>
+    /// <summary>Parses a number. Returns false if the text is not a number with this decimal mark.</summary>
+    /// <param name="text">The cell's trimmed text.</param>
+    /// <param name="mark">The decimal mark: a point or a comma.</param>
+    /// <param name="value">The parsed number.</param>
     public static bool TryRead(ReadOnlySpan<char> text, char mark, out double value)
     {
         value = 0;
@@ -23,15 +23,15 @@ internal static class NumberSpelling
         return length > 0 && double.TryParse(plain[..length], NumberStyles.Float, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
     }
 
-    /// <summary>Whether a text is a number by one of the decimal marks.</summary>
+    /// <summary>Returns true if a text is a number with a decimal point or with a decimal comma.</summary>
     public static bool IsNumber(ReadOnlySpan<char> text) => TryRead(text, '.', out _) || TryRead(text, ',', out _);
 
-    /// <summary>Whether a text is a number with a unit before or behind it, such as $12.5 or 3 kg.</summary>
+    /// <summary>Returns true if a text is a number with at most a short unit before or after it, such as $12.5 or 3 kg.</summary>
     public static bool HasUnit(string text)
     {
         text = Digits.Plain(text);
         int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
-        // A word in front is a name: item 1.
+        // A leading word makes the text a name, as in "item 1". Three capitals are accepted as a currency code.
         if (first > 0 && text[..first].Trim() is var before && before.Any(char.IsLetter) && !(before.Length == 3 && before.All(char.IsAsciiLetterUpper)))
             return false;
         if (first < 0 || text.Length - (last + 1 - first) > UnitLengthMax) return false;
@@ -39,17 +39,17 @@ internal static class NumberSpelling
         return isOnOneSide && IsNumber(text.AsSpan(first, last + 1 - first));
     }
 
-    /// <summary>The number in a text with a currency or another unit around it, such as -$12.50 or 60,00 €; the text itself where there is none.</summary>
+    /// <summary>Returns the signed number in an amount such as -$12.50 or 60,00 €. Returns the text unchanged if it is not such an amount.</summary>
     public static string WithoutUnit(string text) => Amount.In(text)?.Signed ?? text;
 
-    /// <summary>The value of an app's decimal that is stored as a text because of its last zero, such as 1.10; null for any other text.</summary>
+    /// <summary>Parses an app's decimal that is stored as a string to preserve its trailing zero, such as 1.10. Returns null for any other text.</summary>
     public static double? Decimal(string text)
     {
         bool isPlain = text is [.., '0'] && text.Length <= DigitsMax && text.Contains('.') && !text.AsSpan().ContainsAnyExcept("-.0123456789");
         return isPlain && TryRead(text, '.', out double value) ? value : null;
     }
 
-    /// <summary>A number in a cell, so that it can be read in one way alone.</summary>
+    /// <summary>Formats a number for a cell so that the import reads it unambiguously.</summary>
     public static string Write(double value, char mark)
     {
         string text = value.ToString(CultureInfo.InvariantCulture);
@@ -57,15 +57,15 @@ internal static class NumberSpelling
         return Write(isLong || RoundedCode.Is(text) ? value.ToString("E16", CultureInfo.InvariantCulture) : text, mark);
     }
 
-    /// <summary>The same for a number that is written with a point.</summary>
+    /// <summary>Converts a number with a decimal point to the given decimal mark, so that the import reads it unambiguously.</summary>
     public static string Write(string text, char mark)
     {
-        // 1.234 is a thousand and more to some.
+        // Append a zero to three decimals, because many locales read 1.234 as 1234.
         if (text.IndexOf('.', StringComparison.Ordinal) is > 0 and var point && text.Length == point + 4) text += "0";
         return mark == '.' ? text : text.Replace('.', mark);
     }
 
-    // As double.Parse reads it; answers the length, 0 if it is no number.
+    // Rewrites a number in the form that double.Parse accepts. Returns the length written, or 0 if the text is not a number.
     private static int Plain(ReadOnlySpan<char> text, char mark, Span<char> plain)
     {
         var unsigned = text switch
@@ -121,7 +121,7 @@ internal static class NumberSpelling
             if (sinceGroup != 3 || group == ' ') return 0;
             if (group == '.' && whole > 9 && IPAddress.TryParse(text, out _)) return 0;
         }
-        if (hasPlus && decimals > SignedDecimalsMax) return 0;   // +1.5551234567 is a telephone
+        if (hasPlus && decimals > SignedDecimalsMax) return 0;   // A text such as +1.5551234567 is a telephone number.
         bool isEmpty = whole + decimals == 0 || (fraction && decimals == 0);
         int significantMax = decimals == 0 ? DigitsMax : DigitsMax + 2;
         return isEmpty || significant > significantMax ? 0 : at;
@@ -134,7 +134,7 @@ internal static class NumberSpelling
     }
 
     private const string Groups = ",.'’ \u00a0\u2009\u202f";
-    private const int DigitsMax = 15;   // as many a double keeps, whatever they are
+    private const int DigitsMax = 15;   // A double preserves any 15 significant digits.
     private const int SignedDecimalsMax = 6;
     private const int LengthMax = 64;
     private const int UnitLengthMax = 5;

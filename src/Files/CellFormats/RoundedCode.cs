@@ -4,13 +4,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>A long code whose last digits are gone: a spreadsheet shows the barcode 4006381333931 as 4.00638E+12, and saves that.</summary>
+/// <summary>Detects long codes that a spreadsheet has rounded. For example, a spreadsheet shows and saves the barcode 4006381333931 as 4.00638E+12.</summary>
 internal static partial class RoundedCode
 {
-    /// <summary>Whether a text is written so, with fewer digits than the code had.</summary>
+    /// <summary>Returns true if a text looks like a long code in scientific notation that has lost its last digits.</summary>
     public static bool Is(string text) => Parts(text) is not null;
 
-    /// <summary>Whether a spreadsheet can have made a text of a value.</summary>
+    /// <summary>Returns true if a spreadsheet could have produced the text by rounding the value.</summary>
     public static bool IsOf(string text, Literal? value)
     {
         if (Parts(text) is not var (rounded, lastPlace)) return false;
@@ -30,7 +30,7 @@ internal static partial class RoundedCode
         return missing > 0 ? (double.Parse(text.Replace(',', '.'), CultureInfo.InvariantCulture), Math.Pow(10, missing)) : null;
     }
 
-    // Codes of 12 to 22 digits: spreadsheets show shorter ones whole, and the numbers of parcels are the longest.
+    // Matches codes of 12 to 22 digits. Spreadsheets show shorter codes in full, and parcel tracking numbers are the longest codes.
     [GeneratedRegex(@"^[1-9](?:[.,](?<decimals>[0-9]{1,14}))?E\+0?(?<power>1[1-9]|2[01])\z", RegexOptions.ExplicitCapture)]
     private static partial Regex Shape();
 }

@@ -2,12 +2,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>A line of a table.</summary>
-/// <param name="Line">Its number in the file, from 1.</param>
-/// <param name="Cells">Its cells.</param>
+/// <summary>A row of a table, before its cells are converted to values.</summary>
+/// <param name="Line">The row's line number in the file, starting at 1.</param>
+/// <param name="Cells">The row's cells.</param>
 internal readonly record struct SheetRow(int Line, Cell[] Cells)
 {
-    /// <summary>How many cells there are up to the last that is not empty.</summary>
+    /// <summary>The number of cells up to and including the last non-empty cell.</summary>
     public int Width
     {
         get
@@ -18,27 +18,27 @@ internal readonly record struct SheetRow(int Line, Cell[] Cells)
         }
     }
 
-    /// <summary>How many cells a row can have, as in spreadsheets.</summary>
+    /// <summary>The maximum number of cells in a row, which is the same as in spreadsheets.</summary>
     public const int CellsMax = 16_384;
 
-    /// <summary>How long a row can be.</summary>
+    /// <summary>The maximum size of a row.</summary>
     public const int BytesMax = 16 << 20;
 
-    /// <summary>How many cells are not empty.</summary>
+    /// <summary>The number of non-empty cells.</summary>
     public int Filled => Cells.Count(c => !c.IsEmpty);
 }
 
-/// <summary>A row as it goes into an object.</summary>
-/// <param name="Line">Its line in the file.</param>
-/// <param name="Fields">Names and values; a null value for an empty cell. Null for a value that is no map.</param>
-/// <param name="Value">The row as one value; null where its fields say it.</param>
-/// <param name="Problem">Why it cannot be taken; null for nothing.</param>
+/// <summary>A parsed row that is ready to be written to an object.</summary>
+/// <param name="Line">The row's line number in the file.</param>
+/// <param name="Fields">The column names and values, with a null value for an empty cell. Null if the row is not a map.</param>
+/// <param name="Value">The row as a single value, or null if the value must be built from the fields.</param>
+/// <param name="Problem">The reason why the row cannot be imported, or null.</param>
 internal sealed record ImportRow(int Line, IReadOnlyList<KeyValuePair<string, Literal?>>? Fields, Literal? Value, string? Problem = null)
 {
-    /// <summary>The text of each field's cell, without blanks around it; null for JSON.</summary>
+    /// <summary>The trimmed text of each field's cell. Null if the row comes from JSON.</summary>
     public IReadOnlyList<string>? Texts { get; init; }
 
-    /// <summary>The row as one value; null for an empty one.</summary>
+    /// <summary>The row as a single value. Null if the row is empty or could not be read.</summary>
     public Literal? Whole
     {
         get

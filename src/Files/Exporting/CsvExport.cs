@@ -6,10 +6,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Exporting;
 
-/// <summary>Rows as separated cells. Each text opens as a text in a spreadsheet, formulas included, and the file imports to the same rows.</summary>
+/// <summary>CSV writer. A spreadsheet opens each string as text, even if it looks like a formula, and importing the file yields the same rows.</summary>
 internal sealed class CsvExport(ExportRows rows, char separator, char decimalMark)
 {
-    // What a column has beside texts decides how these are written.
+    // The types found in a column. They decide how the column's strings are escaped.
     private sealed class Column
     {
         public bool HasValues { get; set; }
@@ -31,12 +31,13 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
             if (areMaps) foreach (var (name, value) in ((Literal.Map)row).Entries.ToArray()) Look(ColumnOf(name), value);
         }
         bool isTable = _isMap || (areMaps && _columns.Count > 1);
-        // Plain values such as 1.10 are texts, but not beside the numbers of a log. In a set 1.10 and 1.1 would become one element.
+        // A single column of strings such as 1.10 is written as text, except in a log that also has numbers.
+        // In a set, 1.10 and 1.1 would otherwise be imported as one element.
         _only.HasTexts |= !_only.HasValues || rows.ValueName != LogWriter.RecordColumn;
         var csv = CsvWriter.Create(to, new() { Separator = separator, WriteByteOrderMark = false }, leaveOpen: true);
         await using (csv.ConfigureAwait(false))
         {
-            // The key first, as people look for it there.
+            // The key column comes first, because readers expect it there.
             var keyFirst = _columns.Keys.OrderBy(name => MapWriter.IsKey(name) ? 0 : 1);
             string[] names = isTable ? [.. keyFirst] : [rows.ValueName!];
             if (names.Length == 0) names = [MapWriter.KeyColumn];
@@ -73,15 +74,15 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
         Literal.Boolean truth => truth.Value ? "true" : "false",
         Literal.Number number => NumberSpelling.Write(number.Value, decimalMark),
         Literal.String text when !column.HasTexts && IsDecimal(text) => NumberSpelling.Write(text.Value, decimalMark),
-        // Beside numbers every text is marked, so that it is known which they are.
+        // If a column also has other types, every string gets an apostrophe, so that the import can tell the strings apart.
         Literal.String text => column.HasValues ? CellText.Mark + text.Value : CellText.Write(text.Value),
         _ => value.ToString(),
     };
 
-    // A property of decimals has 1.10 as text, see ItemJson, and 1.25 as a number.
+    // A decimal property stores 1.10 as a string and 1.25 as a number. See ItemJson.
     private static bool IsDecimal(Literal.String text) => NumberSpelling.Decimal(text.Value) is not null;
 
-    // Also around what another program, or the import, could take for a separator.
+    // Also quotes a cell with any character that another program or the import could mistake for the separator.
     private static void Write(CsvWriter csv, string cell)
     {
         bool needsQuotes = cell.AsSpan().ContainsAny(",;|\t") || cell is [' ', ..] or [.., ' '];

@@ -11,13 +11,13 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Files.Exporting;
 
-/// <summary>Rows of an object, as of one version: the same each time, whatever comes meanwhile.</summary>
-/// <param name="ValueName">What the only column is called where the rows are no maps; null for a map's items.</param>
-/// <param name="Read">Reads them from the first on.</param>
+/// <summary>The rows of an object at one version. Each enumeration yields the same rows, even if the object changes meanwhile.</summary>
+/// <param name="ValueName">The name of the single column that is used if the rows are not maps. Null for the items of a map.</param>
+/// <param name="Read">Enumerates the rows from the start.</param>
 internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Literal>> Read)
 {
-    /// <summary>The rows of an object.</summary>
-    /// <exception cref="HhsException">It has none.</exception>
+    /// <summary>Returns the current rows of an object.</summary>
+    /// <exception cref="HhsException">The object's type has no rows.</exception>
     public static async Task<ExportRows> OfAsync(ObjectHandle source, CancellationToken cancel) => source.TypeId switch
     {
         RecordType.Id => new(null, Of(Items(await ItemsAsync(source, cancel).ConfigureAwait(false)))),
@@ -32,7 +32,7 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
 
     private static Func<IAsyncEnumerable<Literal>> Of(IEnumerable<Literal> rows) => rows.ToAsyncEnumerable;
 
-    // Page by page: a log can be long.
+    // Reads a full copy page by page, because a log can be long.
     private static async Task<ExportRows> LogAsync(ObjectHandle source, CancellationToken cancel)
     {
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
@@ -55,7 +55,7 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
         }
     }
 
-    // Those of a list in its order; of a map numbers as keys in theirs.
+    // Returns a list's items in list order. Returns a map's items sorted by key, with numeric keys first and in numeric order.
     private static async Task<IReadOnlyList<StoredItem>> ItemsAsync(ObjectHandle source, CancellationToken cancel)
     {
         if (await source.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false))
@@ -64,7 +64,7 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
         return [.. items.OrderBy(item => item.Key.All(char.IsAsciiDigit) ? item.Key.Length : int.MaxValue).ThenBy(item => item.Key, StringComparer.Ordinal)];
     }
 
-    // The key stands in the way where a property says the same. Each row is made when it is written.
+    // Adds a key column, unless an id property already holds each item's key. Rows are built lazily, while they are written.
     private static IEnumerable<Literal> Items(IReadOnlyList<StoredItem> items)
     {
         string? id = items.Count == 0 ? null : items[0].Properties.Entries.ToArray().Select(e => e.Key).FirstOrDefault(MapWriter.IsId);

@@ -6,7 +6,7 @@ using Hhs.Actors.Collections;
 
 namespace Hhs.Files.Exporting;
 
-/// <summary>Rows as an array in JSON, or one a line.</summary>
+/// <summary>Writes rows as a JSON array or as JSON Lines.</summary>
 internal static class JsonExport
 {
     public static async Task<int> WriteAsync(ExportRows rows, bool isLines, TextWriter to, CancellationToken cancel)

@@ -3,12 +3,14 @@ namespace Hhs.Files;
 /// <summary>Options of an export.</summary>
 public sealed record ExportOptions
 {
-    /// <summary>What kind of file; by its name otherwise, or else CSV. No workbooks: spreadsheets open CSV.</summary>
+    /// <summary>
+    /// The file format. By default it follows from the file extension, or else is CSV. Workbooks cannot be written, but spreadsheets open CSV.
+    /// </summary>
     public FileFormat? Format { get; init; }
 
-    /// <summary>What stands between the cells of a line; a comma, or a semicolon beside decimal commas.</summary>
+    /// <summary>The character between cells. The default is a tab for TSV, a semicolon with decimal commas, and otherwise a comma.</summary>
     public char? Separator { get; init; }
 
-    /// <summary>What stands before the decimals of a number: what the spreadsheet expects that is to open the file.</summary>
+    /// <summary>The decimal mark. Choose the mark that the spreadsheet which opens the file expects.</summary>
     public DecimalMark Decimal { get; init; }
 }

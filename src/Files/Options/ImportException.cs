@@ -1,26 +1,28 @@
 namespace Hhs.Files;
 
-/// <summary>A file cannot be taken as it is: it is damaged, of another kind, or can be read in more than one way. Nothing of it has been written.</summary>
+/// <summary>
+/// Exception for a file that cannot be imported because it is damaged, has an unsupported format or is ambiguous. Nothing has been written.
+/// </summary>
 public sealed class ImportException : Exception
 {
-    /// <summary>A file that can be read in no way.</summary>
+    /// <summary>Creates the exception for a file that no option makes readable.</summary>
     public ImportException(string cause) : base(cause) => Cause = cause;
 
-    /// <summary>A file that can be read in more than one way.</summary>
-    /// <param name="cause">What is ambiguous, with the line and the value.</param>
-    /// <param name="option">The property of <see cref="ImportOptions"/> that decides.</param>
-    /// <param name="choices">What it can be.</param>
+    /// <summary>Creates the exception for an ambiguous file, which needs an option.</summary>
+    /// <param name="cause">A description of the ambiguity, with the line and the value.</param>
+    /// <param name="option">The name of the <see cref="ImportOptions"/> property that resolves the ambiguity.</param>
+    /// <param name="choices">The possible values of the option.</param>
     public ImportException(string cause, string option, params IReadOnlyList<string> choices)
         : base($"{cause}: set {nameof(ImportOptions)}.{option}{(choices.Count == 0 ? "" : $" to {string.Join(" or ", choices.Take(ChoicesMax))}")}") =>
         (Cause, Option, Choices) = (cause, option, [.. choices.Take(ChoicesMax)]);
 
-    /// <summary>What is wrong.</summary>
+    /// <summary>A description of the problem, without the advice to set an option.</summary>
     public string Cause { get; }
 
-    /// <summary>The property of <see cref="ImportOptions"/> that decides; null where none does.</summary>
+    /// <summary>The name of the <see cref="ImportOptions"/> property that resolves the problem, or null if no option helps.</summary>
     public string? Option { get; }
 
-    /// <summary>What the option can be; empty for what only the caller knows.</summary>
+    /// <summary>Up to 20 possible values of the option. Empty if the import has no suggestion.</summary>
     public IReadOnlyList<string> Choices { get; } = [];
 
     private const int ChoicesMax = 20;

@@ -1,59 +1,61 @@
 namespace Hhs.Files;
 
-/// <summary>Options for files that can be read in more than one way.</summary>
-/// <remarks>What is left out is found out from the file, or asked for by an <see cref="ImportException"/>.</remarks>
+/// <summary>Options for importing a file that can be read in more than one way.</summary>
+/// <remarks>An option that you leave out is detected from the file. If that fails, an <see cref="ImportException"/> names the option to set.</remarks>
 public sealed record ImportOptions
 {
-    /// <summary>The column that tells the items of a map apart. Without it, one that is called <c>key</c>, or else <c>id</c>.</summary>
+    /// <summary>The column with the keys of a map's items. The default is the column named <c>key</c>, or else <c>id</c>.</summary>
     public string? Key { get; init; }
 
-    /// <summary>What kind of file it is; by its content and its name otherwise.</summary>
+    /// <summary>The file format. By default it is detected from the file's content and extension.</summary>
     public FileFormat? Format { get; init; }
 
-    /// <summary>The name of a text's encoding, such as <c>windows-1252</c>. Without it: UTF-8, or what a byte order mark says.</summary>
+    /// <summary>The name of the text encoding, such as <c>windows-1252</c>. The default is UTF-8, or the encoding that a byte order mark indicates.</summary>
     public string? Encoding { get; init; }
 
-    /// <summary>What stands between the cells of a line.</summary>
+    /// <summary>The character between cells. By default it is detected from the file.</summary>
     public char? Separator { get; init; }
 
-    /// <summary>What stands before the decimals of a number.</summary>
+    /// <summary>The decimal mark of numbers. By default it is detected from the file.</summary>
     public DecimalMark? Decimal { get; init; }
 
     /// <summary>The order of day and month in dates such as 01/02/2024.</summary>
     public DateOrder? Dates { get; init; }
 
-    /// <summary>Columns whose cells are texts, whatever they look like.</summary>
+    /// <summary>The columns to import as text, even if their cells look like numbers or dates.</summary>
     public IReadOnlyCollection<string> Text { get; init; } = [];
 
-    /// <summary>Columns whose cells are numbers, without the currency or another unit that stands beside them.</summary>
+    /// <summary>The columns to import as numbers. A currency or other unit in their cells is removed.</summary>
     public IReadOnlyCollection<string> Number { get; init; } = [];
 
-    /// <summary>The line that has the columns' names; 0 for none, and the columns are called A, B, C.</summary>
+    /// <summary>The number of the line with the column names. 0 means that there is no such line, and the columns are named A, B, C and so on.</summary>
     public int? Header { get; init; }
 
-    /// <summary>The sheet of a workbook.</summary>
+    /// <summary>The name of the workbook sheet to import. It is required if several sheets have tables.</summary>
     public string? Sheet { get; init; }
 
-    /// <summary>The name of an import into a log: what one of that name has written is not written again. Without it, the name of the file.</summary>
+    /// <summary>
+    /// The name of an import into a log. Rows that an import with the same name has written are not written again. The default is the file name.
+    /// </summary>
     public string? Name { get; init; }
 
-    /// <summary>Whether nothing is written: the report says what would be.</summary>
+    /// <summary>True to write nothing. The report then shows the changes that the import would make.</summary>
     public bool DryRun { get; init; }
 }
 
-/// <summary>A kind of file with rows in it.</summary>
+/// <summary>Format of a file with rows.</summary>
 public enum FileFormat
 {
-    /// <summary>Lines of cells with a separator between them.</summary>
+    /// <summary>Lines of cells that a comma or another character separates.</summary>
     Csv,
 
-    /// <summary>The same, with tabs.</summary>
+    /// <summary>Lines of cells that tabs separate.</summary>
     Tsv,
 
-    /// <summary>An array in JSON.</summary>
+    /// <summary>A JSON array.</summary>
     Json,
 
-    /// <summary>JSON, one value a line.</summary>
+    /// <summary>JSON Lines: one JSON value on each line.</summary>
     Jsonl,
 
     /// <summary>A workbook of Excel, LibreOffice and others.</summary>
@@ -63,19 +65,19 @@ public enum FileFormat
 /// <summary>Character before the decimals of a number.</summary>
 public enum DecimalMark
 {
-    /// <summary>1,234.5</summary>
+    /// <summary>A decimal point, as in 1,234.5.</summary>
     Point,
 
-    /// <summary>1.234,5</summary>
+    /// <summary>A decimal comma, as in 1.234,5.</summary>
     Comma,
 }
 
 /// <summary>The order of day and month in dates that end with the year.</summary>
 public enum DateOrder
 {
-    /// <summary>31/12/2024</summary>
+    /// <summary>The day comes first, as in 31/12/2024.</summary>
     DayFirst,
 
-    /// <summary>12/31/2024</summary>
+    /// <summary>The month comes first, as in 12/31/2024.</summary>
     MonthFirst,
 }

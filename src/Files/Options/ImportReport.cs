@@ -3,54 +3,56 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files;
 
-/// <summary>Result of an import, row by row.</summary>
+/// <summary>Result of an import: the counts of rows, the problems and the warnings.</summary>
 public sealed record ImportReport
 {
-    /// <summary>Rows that are stored now and were not before.</summary>
+    /// <summary>The number of rows that were added.</summary>
     public int Added { get; init; }
 
-    /// <summary>Items of a map that had other values before.</summary>
+    /// <summary>The number of map items whose values were changed.</summary>
     public int Changed { get; init; }
 
-    /// <summary>Rows that were there already, as they are in the file.</summary>
+    /// <summary>The number of rows that were already stored with the same values.</summary>
     public int Unchanged { get; init; }
 
-    /// <summary>How many rows were not taken.</summary>
+    /// <summary>The number of rows that were rejected.</summary>
     public int NotTaken { get; init; }
 
-    /// <summary>The first hundred of these, with the reason.</summary>
+    /// <summary>The first 100 rejected rows, each with the reason.</summary>
     public IReadOnlyList<ImportProblem> Problems { get; init; } = [];
 
-    /// <summary>What the columns are called, and what has been taken for what; empty for JSON.</summary>
+    /// <summary>The name and the detected type of each column. Empty for JSON.</summary>
     public IReadOnlyList<ImportColumn> Columns { get; init; } = [];
 
-    /// <summary>What has been decided about the file and is worth a look, a sentence each.</summary>
+    /// <summary>Warnings and decisions about the file that a user should review, one sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The first rows as they are, or would be, in the object.</summary>
+    /// <summary>The first five rows as they are stored, or as they would be stored after a dry run.</summary>
     public IReadOnlyList<Literal> First { get; init; } = [];
 
-    /// <summary>The line up to which all is stored.</summary>
+    /// <summary>The number of the last line up to which all writes are stored.</summary>
     public int Line { get; init; }
 
-    /// <summary>The numbers, for a person.</summary>
+    /// <summary>Returns the counts as readable text.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Added} added, {Changed} changed, {Unchanged} as they were, {NotTaken} not taken");
 }
 
-/// <summary>A row that was not taken.</summary>
-/// <param name="Line">Its line in the file; of a workbook, its row.</param>
-/// <param name="Why">The reason.</param>
+/// <summary>A row that the import rejected.</summary>
+/// <param name="Line">The line number in the file, or the row number in a workbook.</param>
+/// <param name="Why">The reason for the rejection.</param>
 public sealed record ImportProblem(int Line, string Why);
 
-/// <summary>A column of a file.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Kind">What its cells are: text, number, true or false, date, mixed; or nothing.</param>
+/// <summary>A column of an imported file.</summary>
+/// <param name="Name">The column's name.</param>
+/// <param name="Kind">
+/// The detected type: <c>text</c>, <c>number</c>, <c>true or false</c>, <c>date</c>, <c>mixed</c>, or <c>nothing</c> for an empty column.
+/// </param>
 public sealed record ImportColumn(string Name, string Kind);
 
-/// <summary>An import was stopped, by its caller or by a failure. What has been stored stays; the same import again goes on.</summary>
+/// <summary>Exception for an import that was cancelled or failed midway. The stored rows remain, and repeating the import adds the remaining rows.</summary>
 public sealed class ImportStoppedException(ImportReport report, Exception cause) : Exception(cause.Message, cause)
 {
-    /// <summary>What was done before that.</summary>
+    /// <summary>The result of the import up to the point where it stopped.</summary>
     public ImportReport Report { get; } = report;
 }

@@ -1,12 +1,12 @@
 namespace Hhs.Files.Reading;
 
-/// <summary>CSV with a backslash before each quote in a value, as MySQL writes it, turned into CSV with doubled quotes.</summary>
-/// <param name="text">The text, which is closed with this reader.</param>
+/// <summary>Text reader that converts MySQL-style CSV, which escapes quotes with a backslash, to standard CSV with doubled quotes.</summary>
+/// <param name="text">The source, which is disposed with this reader.</param>
 internal sealed class BackslashQuotes(TextReader text) : TextReader
 {
     private bool _isQuoted, _owesQuote;
 
-    /// <summary>Whether a backslash stands before a quote anywhere in a file.</summary>
+    /// <summary>Returns true if the file has a backslash before a quote anywhere.</summary>
     public static bool AreIn(TextFile file)
     {
         using var all = file.Open();

@@ -5,10 +5,10 @@ using Hhs.Files.Spelling;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>A workbook of Excel before 2007, or one that is stored as .xlsb.</summary>
+/// <summary>Reader for binary workbooks: .xls files of Excel before 2007, and .xlsb files.</summary>
 internal sealed class BinaryBook(Stream stream) : IWorkbook
 {
-    // The reader wants code pages for workbooks of the last century, whatever it reads.
+    // ExcelDataReader requires the legacy code pages for every file, even if the file does not use them.
     static BinaryBook() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
     private readonly IExcelDataReader _book = ExcelReaderFactory.CreateReader(stream, new() { LeaveOpen = true });
@@ -24,7 +24,7 @@ internal sealed class BinaryBook(Stream stream) : IWorkbook
         }
     }
 
-    // Only cells that reach over several rows matter.
+    // Only merged cells that span several rows matter.
     private IEnumerable<MergedCells> Merged() =>
         (_book.MergeCells ?? []).Where(m => m.FromRow < m.ToRow).Select(m => new MergedCells(m.FromRow + 1, m.ToRow + 1, m.FromColumn));
 

@@ -1,11 +1,11 @@
 namespace Hhs.Files.Reading;
 
-/// <summary>Bytes that somebody looks at before a reader does, which would keep the whole of what is too long.</summary>
-/// <param name="bytes">The bytes.</param>
-/// <param name="look">Throws where it is.</param>
+/// <summary>Stream that checks size limits before a parser sees the bytes, because the parser would buffer an oversized value completely.</summary>
+/// <param name="bytes">The source stream.</param>
+/// <param name="look">Inspects each block that is read, and throws if a limit is exceeded.</param>
 internal sealed class Bounded(Stream bytes, Action<ReadOnlySpan<byte>> look) : WatchedStream(bytes)
 {
-    /// <summary>XML in which no text and no tag is longer than a cell can be.</summary>
+    /// <summary>Wraps an XML stream, and throws if a text or tag is too long for a cell.</summary>
     public static Bounded Xml(Stream xml)
     {
         long sinceTag = 0;
@@ -13,11 +13,11 @@ internal sealed class Bounded(Stream bytes, Action<ReadOnlySpan<byte>> look) : W
         {
             int tag = read.LastIndexOf((byte)'<');
             sinceTag = tag < 0 ? sinceTag + read.Length : read.Length - tag;
-            if (sinceTag > 8 * Cell.UnitsMax) throw Cell.TooLong();   // a character can be written as &#128512;
+            if (sinceTag > 8 * Cell.UnitsMax) throw Cell.TooLong();   // One character can take several bytes, as in &#128512;.
         });
     }
 
-    /// <summary>JSON in which no value is longer than a row can be; within an array, none of its items.</summary>
+    /// <summary>Wraps a JSON stream, and throws if a value is too long for a row. For a top-level array, the limit applies to each item.</summary>
     public static Bounded Json(Stream json, bool isArray)
     {
         long length = 0;

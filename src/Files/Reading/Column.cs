@@ -6,18 +6,20 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>A column of a table. It is looked at from its first to its last cell before the first is read, so that one file always gives the same.</summary>
+/// <summary>
+/// Type inference and conversion for one column of a table. All cells are scanned before the first is converted, so that a file always gives the same result.
+/// </summary>
 /// <remarks>
-/// A column is of numbers, truths or dates if all its cells are. One word in it makes all of them texts, since 12 and A12 are of one kind.
-/// A cell that can be a code as well as a number or a date stays a code, until another cell shows otherwise.
-/// A number cannot be made a code again.
+/// A column holds numbers, booleans or dates only if all its cells do. A single word makes all cells text, because 12 and A12 belong to the same type.
+/// A cell that could be a code, or else a number or date, remains text unless another cell rules out codes.
+/// The reason is that a number cannot be converted back to the code.
 /// </remarks>
-/// <param name="name">What it is called.</param>
+/// <param name="name">The column's name.</param>
 /// <param name="known">
-/// The kind of its cells, as somebody has said or an app takes them: a <see cref="CellText.Kind.Word"/> for texts.
-/// A cell of another kind then says nothing of the others. Null to find out.
+/// The type that an option or the app's item type prescribes, with <see cref="CellText.Kind.Word"/> for text.
+/// Cells of other types then do not affect the column's type. Null to infer the type.
 /// </param>
-/// <param name="hasDates">Whether somebody has said how dates are written.</param>
+/// <param name="hasDates">True if the caller has specified the order of day and month.</param>
 internal sealed partial class Column(string name, CellText.Kind? known, bool hasDates)
 {
     private enum Mode { Text, Values, Dates }
@@ -33,31 +35,32 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     private char _mark = '.';
     private Mode _mode;
 
-    /// <summary>What it is called.</summary>
     public string Name => name;
 
-    /// <summary>Whether the cells are numbers with a unit that is left out.</summary>
+    /// <summary>True if the cells are numbers whose unit is removed.</summary>
     public bool HasUnits { get; init; }
 
-    /// <summary>Whether a person has typed the cells, and no spreadsheet has rounded them.</summary>
+    /// <summary>True if a user has typed the cells directly, so that no spreadsheet can have rounded them.</summary>
     public bool IsTyped { get; init; }
 
-    /// <summary>Whether any cell has something in it.</summary>
+    /// <summary>True if any cell is not empty.</summary>
     public bool IsUsed { get; private set; }
 
-    /// <summary>The only decimal mark that its numbers can have; null where both can be, or it has none.</summary>
+    /// <summary>The only decimal mark that fits the column's numbers. Null if the cells do not decide the mark, or the column is not numeric.</summary>
     public char? OwnMark => IsNumeric ? _numbers.Marks.IsFirst switch { true => '.', false => ',', _ => null } : null;
 
-    /// <summary>The only order that its dates can have; null where both can be, or it has none.</summary>
+    /// <summary>
+    /// True if only day-first order fits the column's dates, and false if only month-first order fits. Null if the cells do not decide the order.
+    /// </summary>
     public bool? OwnDayFirst => IsDated ? _dates.Orders.IsFirst : null;
 
-    /// <summary>A number that is another one with the other decimal mark, where nothing in the column says which.</summary>
+    /// <summary>A number whose value depends on the decimal mark, if no cell of the column decides the mark. Otherwise null.</summary>
     public (int Line, string Text)? AmbiguousNumber => IsNumeric ? _numbers.Marks.Ambiguous : null;
 
-    /// <summary>A date that is another one with month and day exchanged, where nothing in the column says which.</summary>
+    /// <summary>A date whose value depends on the order of day and month, if no cell of the column decides the order. Otherwise null.</summary>
     public (int Line, string Text)? AmbiguousDate => IsDated ? _dates.Orders.Ambiguous : null;
 
-    /// <summary>What its cells are taken for.</summary>
+    /// <summary>The detected type, as the import report names it.</summary>
     public string Kind => !IsUsed ? "nothing" : _mode switch
     {
         Mode.Dates => "date",
@@ -67,7 +70,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         _ => "text",
     };
 
-    /// <summary>The reason why its cells may not come in as a person reads them; null if there is none.</summary>
+    /// <summary>A warning that the cells may be imported differently from how a user reads them, or null.</summary>
     public string? Surprise { get; private set; }
 
     private bool HasValues => Has(CellText.Kind.Number) || Has(CellText.Kind.Boolean) || Has(CellText.Kind.Json);
@@ -92,7 +95,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
 
     private (int Line, string Text)? OtherDate => _dates.OtherCalendar ?? _dates.Period;
 
-    /// <summary>Looks at a cell.</summary>
+    /// <summary>Scans one cell for type inference.</summary>
     public void Look(Cell cell, int line)
     {
         if (HasUnits && cell.Value is null) LookAtUnit(CellText.Read(cell.Text), line);
@@ -114,7 +117,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         if (HasUnits && kind is not (CellText.Kind.Number or CellText.Kind.Nothing)) _noNumber ??= at;
         if (known is not null && kind != known) return;
         _kinds[kind] = _kinds.GetValueOrDefault(kind) + 1;
-        // A mark that is not needed says that the cells beside it are no texts.
+        // The export puts an apostrophe on every string in a mixed column. So a word with an apostrophe does not turn the other cells into text.
         if (kind == CellText.Kind.Word && text[0] != CellText.Mark)
         {
             _odd ??= at;
@@ -133,17 +136,17 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         if (!unit.Equals(_unit ??= unit, StringComparison.OrdinalIgnoreCase)) _otherUnit ??= (line, Reject.Excerpt(text));
     }
 
-    /// <summary>Whether all other cells are numbers, so that a word on top of them is their unit.</summary>
+    /// <summary>Returns true if the first cell is a short word above a numeric column, so that the word can be the column's unit.</summary>
     public bool HasUnit(Cell first)
     {
         bool isShortWord = CellText.Of(first.Text.Trim(CellText.Blanks)) == CellText.Kind.Word && first.Text.Length <= UnitLengthMax;
         return isShortWord && IsNumeric && Has(CellText.Kind.Number);
     }
 
-    /// <summary>Decides, once all cells have been looked at.</summary>
+    /// <summary>Decides the column's type, after all cells have been scanned.</summary>
     /// <param name="mark">The decimal mark.</param>
-    /// <param name="dayFirst">Whether dates begin with the day.</param>
-    /// <param name="isMarkGuessed">Whether the file says too little of its decimal mark to be sure.</param>
+    /// <param name="dayFirst">True if dates begin with the day.</param>
+    /// <param name="isMarkGuessed">True if the file does not determine the decimal mark with certainty.</param>
     public void Settle(char mark, bool dayFirst, bool isMarkGuessed = false)
     {
         (_mark, _dayFirst) = (mark, dayFirst);
@@ -198,7 +201,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         return HasValues && _firstDate is var (firstLine, first) ? $"line {firstLine} has the date {first}, and other lines have none" : null;
     }
 
-    /// <summary>The value of a cell; null for an empty one.</summary>
+    /// <summary>Converts a cell to its value. Returns null for an empty cell.</summary>
     public Literal? Read(Cell cell)
     {
         cell = WithoutUnit(cell);
@@ -212,13 +215,13 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         if (_mode == Mode.Dates && DateSpelling.Read(text, _dayFirst) is { } date) return date;
         if (_mode == Mode.Values && NumberSpelling.TryRead(text, _mark, out double number)) return number;
         if (_mode == Mode.Values && (CellText.Truth(text) is { } truth ? truth : CellText.Json(text)) is { } other) return other;
-        // A file that is written meanwhile can have what was not there when it was looked at.
+        // If the file has changed since the scan, a cell may not fit the column's type.
         return CellText.Of(text) == CellText.Kind.Nothing ? null : (Literal)text;
     }
 
     private Cell WithoutUnit(Cell cell) => HasUnits && cell.Value is null ? new(NumberSpelling.WithoutUnit(CellText.Read(cell.Text))) : cell;
 
-    // Databases export true and false so.
+    // Databases export booleans as 0 and 1.
     private bool IsBit(Cell cell) => known == CellText.Kind.Boolean && cell.Text.Trim(CellText.Blanks) is "0" or "1";
 
     private bool Has(CellText.Kind kind) => _kinds.ContainsKey(kind);
@@ -231,7 +234,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
 
     private const int UnitLengthMax = 12;
 
-    // Names of columns that have dates.
+    // Matches column names that suggest dates.
     [GeneratedRegex(@"(?i:(?<!\p{L})(?:date|due|born|birthday|since|fecha|data|tarih|дата)(?!\p{L})|datum)|Date(?!\p{Ll})|日付|日期",
         RegexOptions.CultureInvariant)]
     private static partial Regex OfDates();

@@ -3,15 +3,15 @@ using CsvHelper;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>The lines of a text with separated cells.</summary>
-/// <param name="file">The text.</param>
-/// <param name="separator">What stands between the cells.</param>
-/// <param name="skip">How many lines to leave out: one that names the separator.</param>
+/// <summary>The rows of a CSV or TSV file.</summary>
+/// <param name="file">The text file.</param>
+/// <param name="separator">The character between cells.</param>
+/// <param name="skip">The number of lines to skip: 1 if the first line names the separator, and otherwise 0.</param>
 internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumerable<SheetRow>
 {
     private long? _behindQuote;
 
-    /// <summary>Doubts about the quotes in the lines that have been read, a sentence each.</summary>
+    /// <summary>Warnings about the quotes in the lines read so far, one sentence each.</summary>
     public IEnumerable<string> Notes
     {
         get
@@ -21,7 +21,10 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         }
     }
 
-    /// <summary>The lines of a text whose separator is found out: by a line <c>sep=;</c>, or as the one that gives the most lines as many cells.</summary>
+    /// <summary>
+    /// Opens a file. If no separator is given, it comes from a first line such as <c>sep=;</c>, or is the character that gives the most
+    /// lines the same number of cells.
+    /// </summary>
     public static (CsvRows Rows, char Separator) Open(TextFile file, char? asked, int? header)
     {
         char[] first = new char[6];
@@ -34,7 +37,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         if (BackslashQuotes.AreIn(file))
         {
             char likely = asked ?? named ?? Find(file, header, hasBackslashes: true);
-            // "C:\files\" is good CSV as it stands.
+            // Prefer standard quoting, because a cell such as "C:\files\" is valid CSV.
             if (!AreQuotesPaired(hasBackslashes: false) && AreQuotesPaired(hasBackslashes: true))
                 return (new(file, likely, skip) { HasBackslashes = true }, likely);
 
@@ -48,7 +51,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         return (new(file, separator, skip), separator);
     }
 
-    /// <summary>Whether a character can stand between the cells of a line.</summary>
+    /// <summary>Returns true if a character is allowed as a separator.</summary>
     public static bool CanSeparate(char mark) => mark is > '\0' and < '\x80' and not ('"' or '\r' or '\n');
 
     public IEnumerator<SheetRow> GetEnumerator()
@@ -65,10 +68,12 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         while (Next(csv)) yield return new((int)csv.LineNumber + skip, CellsOf(csv));
     }
 
-    /// <summary>Whether it is only tried how the file reads with this separator: with another one a line can be one long cell.</summary>
+    /// <summary>
+    /// True while a separator or quoting style is only being tried. Cell limits are then ignored, because a wrong separator can make a line one long cell.
+    /// </summary>
     private bool IsTrial { get; init; }
 
-    /// <summary>Whether a quote in a value has a backslash before it.</summary>
+    /// <summary>True if the file escapes quotes with a backslash.</summary>
     private bool HasBackslashes { get; init; }
 
     private void Malformed(CsvMalformedRecord record)
@@ -115,7 +120,8 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         return best.Separator is NoSeparator or '\t' || !IsInTexts(file, best.Separator, best.Rows, header) ? best.Separator : NoSeparator;
     }
 
-    // "todo" above "milk; eggs" names one column. "People" above "id;name" is a title, which is left out.
+    // Returns true if the candidate separator is only punctuation within a single column. For example, "todo" above "milk; eggs" names one column.
+    // In contrast, "People" above "id;name" is a title, which is skipped.
     private static bool IsInTexts(TextFile file, char mark, SheetRow[] rows, int? header)
     {
         if (header > 0) return rows.Any(row => row.Line == header && row.Cells.Length == 1);
@@ -132,6 +138,6 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
 
     private const int ProseUnitsMax = 16_384;
 
-    // Of one column: a comma in it is a part of the text.
+    // The separator for a file with a single column. It is a control character, so commas remain part of the text.
     private const char NoSeparator = '\u001f';
 }

@@ -2,31 +2,31 @@ using Hhs.Files.Spelling;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>The cells of a column that are written like dates: their order of day and month, and whether they can be something else.</summary>
+/// <summary>Scan results for a column's date cells: the order of day and month, and whether the cells could be something other than dates.</summary>
 internal sealed class DateCells
 {
     private (int Line, string Text)? _version, _otherCalendar;
     private bool _hasNoVersion, _hasOurCalendar;
 
-    /// <summary>The cells that need the day first, and those that need the month first.</summary>
+    /// <summary>The evidence for day-first order (the first reading) and for month-first order (the second reading).</summary>
     public TwoWays Orders { get; } = new();
 
-    /// <summary>A cell such as 1.2.10, if all can be versions.</summary>
+    /// <summary>The first cell such as 1.2.10, if all cells could be version numbers. Otherwise null.</summary>
     public (int Line, string Text)? Version => _hasNoVersion ? null : _version;
 
-    /// <summary>A cell such as 31/12/2567 or 1403/10/11, if all years are such.</summary>
+    /// <summary>The first cell such as 31/12/2567 or 1403/10/11, if all years suggest a Buddhist or Hijri calendar. Otherwise null.</summary>
     public (int Line, string Text)? OtherCalendar => _hasOurCalendar ? null : _otherCalendar;
 
-    /// <summary>A cell that ends with 10:00-11:00, which can be two times or an offset.</summary>
+    /// <summary>The first cell with an ending such as 10:00-11:00, which can be a time range or a time with a UTC offset.</summary>
     public (int Line, string Text)? Period { get; private set; }
 
-    /// <summary>A cell such as 24/12/25, which begins with the year in East Asia.</summary>
+    /// <summary>The first cell such as 24/12/25, which readers in East Asia understand as beginning with the year.</summary>
     public (int Line, string Text)? YearAtEitherEnd { get; private set; }
 
-    /// <summary>A cell whose year has two digits, and is taken for one before 2000.</summary>
+    /// <summary>The first cell with a two-digit year that is interpreted as a year before 2000.</summary>
     public (int Line, string Text)? LastCentury { get; private set; }
 
-    /// <summary>Looks at a cell that is a date in one of the orders.</summary>
+    /// <summary>Scans a cell that is a valid date in at least one order of day and month.</summary>
     public void Look(string text, (int, string) at)
     {
         text = Digits.Plain(text);
@@ -35,7 +35,7 @@ internal sealed class DateCells
         string date = (dayFirst ?? monthFirst)!;
         if (DateSpelling.CanBeVersion(text)) _version ??= at;
         else _hasNoVersion = true;
-        // Years of the Hijri calendars, and Buddhist ones.
+        // The years 1300 to 1499 suggest a Hijri calendar, and 2400 to 2699 suggest the Buddhist calendar.
         if (date is ['1', '3' or '4', ..] or ['2', '4' or '5' or '6', ..]) _otherCalendar ??= at;
         else _hasOurCalendar = true;
         if (DateSpelling.CanBePeriod(text)) Period ??= at;

@@ -4,23 +4,23 @@ using Hhs.Model;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>Header row of a table: its line, and the columns' names.</summary>
-/// <param name="Line">The line of the names; that before the first row where there are none.</param>
-/// <param name="Names">A name for each cell of a row, and whether the file has it.</param>
-/// <param name="Notes">What was left out above, and which columns got a name here.</param>
+/// <summary>Header row of a table: its line number and the column names.</summary>
+/// <param name="Line">The line with the names. If the file has no header, this is the line before the first row.</param>
+/// <param name="Names">The name of each column, and whether that name comes from the file.</param>
+/// <param name="Notes">Notes about skipped lines above the header and about renamed columns.</param>
 internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGiven)> Names, IReadOnlyList<string> Notes)
 {
-    /// <summary>How many lines are looked at.</summary>
+    /// <summary>The number of rows that are searched for the header.</summary>
     public const int RowsMax = 100;
 
-    /// <summary>Finds the names among the first lines: those of titles, groups and remarks above have fewer cells.</summary>
-    /// <param name="first">The first lines that are not empty.</param>
-    /// <param name="line">The line that somebody has said; 0 for none, null to find it.</param>
-    /// <param name="valueName">What the only column of such an object's export is called; null for a map.</param>
+    /// <summary>Finds the header among the first rows. Titles, column groups and remarks above the header are recognized by having fewer cells.</summary>
+    /// <param name="first">The first non-empty rows.</param>
+    /// <param name="line">The header line that the caller specified, 0 for no header, or null to detect the header.</param>
+    /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
     public static HeaderRow Find(IReadOnlyList<SheetRow> first, int? line, string? valueName)
     {
         int above = line is null ? FactsAbove(first) : 0;
-        // Most rows have so many cells. Of two widths that are as common the larger one: a title has less.
+        // Use the most common row width. In a tie, prefer the larger width, because titles have fewer cells.
         int width = first.Skip(above).GroupBy(row => row.Width).OrderByDescending(g => g.Count()).ThenByDescending(g => g.Key).First().Key;
         if (line == 0) return new(first[0].Line - 1, [.. Enumerable.Range(0, width).Select(i => (Letter(i), false))], []);
         int at = line is null
@@ -39,11 +39,12 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
         return new(names.Line, Named(names, notes), notes);
     }
 
-    // Groups of columns stand above the names of some, and those of the others reach over both lines.
+    // Detects a header of two rows: group titles above some columns, and the names of the other columns merged across both rows.
     private static bool HasGroups(SheetRow upper, SheetRow lower) =>
         lower.Filled > upper.Filled && upper.Cells.Zip(lower.Cells).Any(c => !c.First.IsEmpty && c.First == c.Second);
 
-    // A bank begins with names and values, such as the account and its balance, and an empty line. That can be more than there are rows.
+    // Returns the number of preamble rows to skip. A bank statement begins with pairs such as the account and its balance, then an empty line.
+    // The preamble can have more rows than the table.
     private static int FactsAbove(IReadOnlyList<SheetRow> first)
     {
         int at = first.Index().FirstOrDefault(row => row.Item.Filled > 2).Index;
@@ -55,7 +56,7 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
     private static void RequireNames(SheetRow names, IReadOnlyList<SheetRow> first, int at, int width, string? valueName)
     {
         var kinds = names.Cells.Where(c => !c.IsEmpty).Select(c => (Cell: c, Kind: KindOf(c))).ToArray();
-        // Years are names, too, beside words.
+        // A year is a valid column name if the header also has words.
         bool hasWords = kinds.Any(k => k.Kind == CellText.Kind.Word);
         var value = kinds.FirstOrDefault(k => k.Kind is not (CellText.Kind.Word or CellText.Kind.Marked) && !(hasWords && IsYear(k.Cell.Text)));
         if (value.Cell.Text is { } odd)
@@ -67,7 +68,7 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
                 $"{names.Line + 1} if line {names.Line + 1} has them");
         }
         if (width > 1 || valueName is null || names.Cells[0].Text.Trim(CellText.Blanks).Equals(valueName, StringComparison.OrdinalIgnoreCase)) return;
-        // Of one column of words nobody can say whether the first is its name, nor of one word.
+        // In a single column of words, or in a file with one word, the first word could be either the header or a value.
         if (at + 1 == first.Count || first.Skip(at + 1).SelectMany(row => row.Cells).Any(c => !c.IsEmpty && KindOf(c) == CellText.Kind.Word))
         {
             throw new ImportException(
@@ -104,7 +105,7 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
             && int.TryParse(year, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             && number is >= 1800 and < 2100;
 
-    // As spreadsheets call their columns.
+    // Returns a column's letters as in spreadsheets: A to Z, then AA.
     public static string Letter(int index) => index < 26 ? $"{(char)('A' + index)}" : Letter((index / 26) - 1) + Letter(index % 26);
 
     private const int FactsMax = 20;

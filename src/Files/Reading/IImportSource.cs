@@ -1,14 +1,14 @@
 namespace Hhs.Files.Reading;
 
-/// <summary>A file that has been looked at as a whole, and can be read row by row.</summary>
+/// <summary>An import file that has been scanned completely, and can now be read row by row.</summary>
 internal interface IImportSource
 {
-    /// <summary>Its columns that have something in them; none for JSON.</summary>
+    /// <summary>The columns that have a name or a value. Empty for JSON.</summary>
     IReadOnlyList<ImportColumn> Columns { get; }
 
-    /// <summary>What has been decided about it, a sentence each.</summary>
+    /// <summary>Warnings and decisions about the file, one sentence each.</summary>
     IReadOnlyList<string> Notes { get; }
 
-    /// <summary>Reads its rows, from the first on.</summary>
+    /// <summary>Enumerates the rows from the start of the file.</summary>
     IEnumerable<ImportRow> Rows();
 }

@@ -1,18 +1,18 @@
 namespace Hhs.Files.Reading;
 
-/// <summary>A workbook of any kind, whose sheets are read one after the other.</summary>
+/// <summary>A workbook in any format, whose sheets are read in sequence.</summary>
 internal interface IWorkbook : IDisposable
 {
-    /// <summary>Its sheets; each is read before the next one is asked for.</summary>
+    /// <summary>The sheets. Read a sheet's rows before moving to the next sheet.</summary>
     IEnumerable<Sheet> Sheets { get; }
 }
 
-/// <summary>A sheet.</summary>
-/// <param name="Name">What it is called.</param>
-/// <param name="IsVisible">Whether people see it.</param>
-/// <param name="Rows">Its rows that have something in them.</param>
-/// <param name="Merged">Cells that reach over several rows; known once all rows were read.</param>
+/// <summary>A sheet of a workbook.</summary>
+/// <param name="Name">The sheet's name.</param>
+/// <param name="IsVisible">False if the sheet is hidden.</param>
+/// <param name="Rows">The sheet's rows. Empty rows may be omitted.</param>
+/// <param name="Merged">The merged cells that span several rows. The list is complete only after all rows have been read.</param>
 internal sealed record Sheet(string Name, bool IsVisible, IEnumerable<SheetRow> Rows, IReadOnlyList<MergedCells> Merged);
 
-/// <summary>Cells that are shown as one, over several rows; the first has what they say.</summary>
+/// <summary>A merged range of cells that spans several rows. The first cell holds the content.</summary>
 internal readonly record struct MergedCells(int FirstLine, int LastLine, int Column);

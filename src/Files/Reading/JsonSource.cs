@@ -6,17 +6,17 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>JSON as rows: the items of an array, or one value a line, whatever the file is called. Values have their types already.</summary>
+/// <summary>Reads rows from a JSON array or from JSON Lines, which it tells apart by content. JSON values need no type inference.</summary>
 internal sealed class JsonSource : IImportSource
 {
     private readonly TextFile _file;
     private readonly CancellationToken _cancel;
     private readonly bool _isArray, _isLines;
 
-    /// <summary>Looks at all of it, so that nothing of a damaged file is taken.</summary>
-    /// <param name="file">The text.</param>
-    /// <param name="isLines">Whether a file of one line has one value a line.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <summary>Scans the whole file, so that a damaged file is rejected before anything is imported.</summary>
+    /// <param name="file">The text file.</param>
+    /// <param name="isLines">True if the file's extension or an option says JSON Lines. This decides when the content is ambiguous.</param>
+    /// <param name="cancel">Cancels the reading.</param>
     public JsonSource(TextFile file, bool isLines, CancellationToken cancel)
     {
         (_file, _cancel) = (file, cancel);
@@ -31,7 +31,8 @@ internal sealed class JsonSource : IImportSource
         if (first[0].StartsWith("```", StringComparison.Ordinal))
             throw new ImportException("it begins with ```, as code in Markdown does: leave out the lines with that");
         _isArray = first[0].TrimStart()[0] == '[';
-        // Values that end with their line, of which one may be damaged where the file is called so.
+        // The file is JSON Lines if its first line is a complete value and more lines follow.
+        // A file declared as JSON Lines may also have one line or a damaged first line.
         isLines &= !_isArray;
         if (Row(1, first[0]).Problem is null) _isLines = first.Count > 1 || isLines;
         else _isLines = isLines && first.Count > 1 && Row(2, first[1]).Problem is null;
@@ -55,7 +56,7 @@ internal sealed class JsonSource : IImportSource
     /// <inheritdoc/>
     public IEnumerable<ImportRow> Rows() => _isLines ? Lines() : Values();
 
-    // One that cannot be read costs its line alone: a log that was cut off ends with half a one.
+    // An unreadable line is rejected on its own, because a truncated log file ends with half a line.
     private IEnumerable<ImportRow> Lines()
     {
         using var text = _file.Open();
@@ -119,7 +120,7 @@ internal sealed class JsonSource : IImportSource
         }
     }
 
-    // A number that a double would change is a text, as everywhere.
+    // A number that a double cannot represent is imported as a string, as for all other JSON input.
     private static Literal Value(JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.Array => new Literal.Array([.. element.EnumerateArray().Select(Value)]),
@@ -131,7 +132,7 @@ internal sealed class JsonSource : IImportSource
         _ => true,
     };
 
-    // What .NET adds about places is of the buffer that it reads, and not of the file.
+    // Removes the position from a .NET message, because that position refers to the buffer and not to the file.
     private static string Plain(JsonException failure) => failure.Message.Split(" Path: ")[0].Split(" LineNumber: ")[0].TrimEnd('.');
 
     private const int RestUnits = 64 * 1024;

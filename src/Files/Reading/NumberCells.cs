@@ -4,20 +4,23 @@ using Hhs.Files.Spelling;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>The cells of a column that are written like numbers: their decimal mark, and whether they can be codes or versions.</summary>
+/// <summary>Scan results for a column's numeric cells: the decimal mark, and whether the cells could be codes or version numbers.</summary>
 internal sealed partial class NumberCells
 {
     private readonly HashSet<int> _beforeOneDigit = [], _beforeZero = [];
     private (int Line, string Text)? _exponent, _signed, _plus, _endsInZero;
     private bool _hasDecimals, _hasUnsigned, _hasNegative, _hasNoVersion, _hasNoDay;
 
-    /// <summary>The cells that need a decimal point, and those that need a comma.</summary>
+    /// <summary>The evidence for a decimal point (the first reading) and for a decimal comma (the second reading).</summary>
     public TwoWays Marks { get; } = new();
 
-    /// <summary>Whether a cell has decimals or an exponent that no long code has.</summary>
+    /// <summary>True if a cell has decimals or an exponent that a rounded long code cannot have.</summary>
     public bool AreMeasured { get; private set; }
 
-    /// <summary>A cell that can be a code, if no other shows that it is none: 12E1 can be a room, (2) and 2- a place in a list, +4930123 a telephone.</summary>
+    /// <summary>
+    /// A cell that could be a code, unless another cell rules that out.
+    /// 12E1 can be a room number, (2) and 2- list positions, and +4930123 a telephone number.
+    /// </summary>
     public (int Line, string Text)? Code
     {
         get
@@ -29,23 +32,23 @@ internal sealed partial class NumberCells
         }
     }
 
-    /// <summary>A cell such as 1.10 beside 2.5, if all can be versions.</summary>
+    /// <summary>A cell that would lose its trailing zero, such as 1.10 next to 2.5, if all cells could be version numbers. Otherwise null.</summary>
     public (int Line, string Text)? LostZero => _hasNoVersion || _beforeOneDigit.Count == 0 ? null : _endsInZero;
 
-    /// <summary>Whether they are taken for versions: 1.10 stands beside 1.9.</summary>
+    /// <summary>True if the cells are treated as version numbers, because values such as 1.10 and 1.9 share a major version.</summary>
     public bool AreVersions => LostZero is not null && _beforeZero.Overlaps(_beforeOneDigit);
 
-    /// <summary>The first cell, if all can be days from 1950 to 2100 as a spreadsheet counts them.</summary>
+    /// <summary>The first cell, if all cells could be a spreadsheet's serial numbers of dates from 1950 to 2100. Otherwise null.</summary>
     public (int Line, string Text)? Day { get => _hasNoDay ? null : field; private set; }
 
-    /// <summary>Looks at a number that a workbook has as one.</summary>
+    /// <summary>Scans a cell's numeric value.</summary>
     public void Look(double value, (int, string) at)
     {
         _hasNoDay |= value is < FirstDay or > LastDay;
         Day ??= at;
     }
 
-    /// <summary>Looks at a cell that is a number by one of the marks.</summary>
+    /// <summary>Scans a cell whose text is a number with at least one of the decimal marks.</summary>
     public void Look(string text, (int, string) at)
     {
         text = Digits.Plain(text);
@@ -55,7 +58,8 @@ internal sealed partial class NumberCells
         bool hasDecimals = text.Contains(byPoint ? '.' : ','), hasExponent = text.AsSpan().ContainsAny('e', 'E');
         _hasDecimals |= hasDecimals;
         AreMeasured |= (hasDecimals || hasExponent) && !RoundedCode.Is(text);
-        if (hasExponent && !text.Contains('+')) _exponent ??= at;   // R writes 1e+05 for 100000
+        // An exponent with a plus sign does not suggest a code, because the R language writes 100000 as 1e+05.
+        if (hasExponent && !text.Contains('+')) _exponent ??= at;
         if (text is ['(', ..] or [.., '-']) _signed ??= at;
         else _hasUnsigned = true;
         if (text[0] == '+') _plus ??= at;
@@ -78,7 +82,7 @@ internal sealed partial class NumberCells
 
     private const int FirstDay = 18_264, LastDay = 73_051;
 
-    // 1.05 and 12.50 are prices: no version has a zero in front, and few count to fifty.
+    // 1.05 and 12.50 are prices, because a minor version has no leading zero and rarely reaches 50.
     [GeneratedRegex(@"^[0-9]{1,4}(?:\.[1-4]?[0-9])?\z")]
     private static partial Regex Version();
 }

@@ -7,11 +7,12 @@ using Hhs.Files.Spelling;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>An .xlsx, read cell by cell as the XML that it is. Only the texts that its cells share and their formats are kept.</summary>
+/// <summary>Streaming XML reader for .xlsx workbooks. Only the shared strings and the cell formats are held in memory.</summary>
 /// <remarks>
-/// The library behind <see cref="BinaryBook"/> reads .xlsx too, but does not say which cells are formulas. A formula without a result would
-/// come in as an empty cell, and delete what was there. That library also keeps cells of any length, and takes texts in date cells for dates.
-/// Elements are known by their names alone: those of strict workbooks are in other namespaces.
+/// The library behind <see cref="BinaryBook"/> also reads .xlsx, but does not report which cells are formulas.
+/// A formula without a result would be imported as an empty cell, and would delete the stored value.
+/// That library also buffers cells of any length, and converts text in date cells to dates.
+/// Elements are matched by local name only, because Strict Open XML workbooks use other namespaces.
 /// </remarks>
 internal sealed partial class OpenXmlBook : IWorkbook
 {
@@ -29,7 +30,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
         foreach (var part in zip.Entries) _parts.TryAdd(part.FullName.Replace('\\', '/'), part);
     }
 
-    /// <summary>Opens one; null if it is a workbook of another kind.</summary>
+    /// <summary>Opens an .xlsx workbook. Returns null if the workbook has another format.</summary>
     public static OpenXmlBook? Open(Stream stream)
     {
         if (stream.ReadByte() != 'P') return null;
@@ -94,7 +95,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
                     known.Add(id, format = OfOneLanguage(id) is { } local ? new(local) { IsLocal = true } : new(OfEverybody(id)));
                 _formats.Add(format);
             }
-            isOfCells |= xml.LocalName == "cellXfs";   // after those of styles
+            isOfCells |= xml.LocalName == "cellXfs";   // Cell formats follow the formats of named styles, which are skipped.
         }
     }
 
@@ -133,7 +134,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
         string? type = xml.GetAttribute("t");
         var format = ItemAt(_formats, xml.GetAttribute("s")) ?? General;
         string text = Text(xml, out bool isFormula);
-        // Programs write formulas without a result, or with 0 for all, and leave them to the spreadsheet that opens the file.
+        // Some programs write formulas without a result, or with 0 as the result, and expect the spreadsheet to calculate them on opening.
         bool lacksResult = text.Length == 0 || (text == "0" && _isCalculatedLater);
         if (isFormula && type != "str" && lacksResult) return Cell.NotCalculated;
         if (text.Length == 0) return null;
@@ -147,11 +148,11 @@ internal sealed partial class OpenXmlBook : IWorkbook
         };
     }
 
-    // Cells name their format and their shared text by its number.
+    // Cells refer to their format and their shared string by index.
     private static T? ItemAt<T>(List<T> items, string? number) where T : class =>
         int.TryParse(number, CultureInfo.InvariantCulture, out int at) && at >= 0 && at < items.Count ? items[at] : null;
 
-    // What stands in an element, but not how it is pronounced, nor the formula that has made it.
+    // Returns an element's text, without phonetic hints and without the formula's source.
     private string Text(XmlReader xml, out bool isFormula)
     {
         isFormula = false;
@@ -178,7 +179,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
             ((char)int.Parse(escape.Groups["code"].ValueSpan, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)).ToString();
     }
 
-    // To the next element.
+    // Advances to the next element. Returns false at the end of the document.
     private static bool Next(XmlReader xml)
     {
         while (Step(xml)) if (xml.NodeType == XmlNodeType.Element) return true;
@@ -196,7 +197,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
         Bounded.Xml(_parts.TryGetValue(part, out var entry) ? entry.Open() : throw new InvalidDataException($"it has no {part}")),
         new() { MaxCharactersInDocument = unitsMax, CloseInput = true, IgnoreComments = true, IgnoreProcessingInstructions = true });
 
-    // What a part refers to, by which its others are found.
+    // Returns a part's relationships, which locate the other parts of the package.
     private List<(string Id, string Type, string Part)> Relations(string part)
     {
         int name = part.LastIndexOf('/') + 1;
@@ -227,7 +228,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
 
     private static bool IsTrue(string? text) => text is "1" or "true";
 
-    // Formats that a workbook has without saying so. Those from 27 on are dates of East Asia.
+    // Returns a built-in format, which a workbook uses without declaring it. The ids from 27 to 36 and from 50 to 58 are East Asian dates.
     private static string? OfEverybody(string id) => id switch
     {
         "14" or "15" or "16" or "17" or "27" or "28" or "29" or "30" or "31" or "36" or "50" or "51" or "52" or "53" or "54" or "57" or "58" => "d",
@@ -240,7 +241,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
         _ => null,
     };
 
-    // More formats of East Asia, and from 71 on those of Thailand.
+    // Returns a built-in format that depends on the language: further East Asian formats, and Thai formats from id 71 on.
     private static string? OfOneLanguage(string id) => id switch
     {
         "32" or "75" => "h:mm",

@@ -4,21 +4,21 @@ using Hhs.Files.Spelling;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>A file that is read from its beginning as often as it takes.</summary>
-/// <param name="Name">What it is called, without its folder.</param>
-/// <param name="Open">Opens it.</param>
+/// <summary>An import file that can be opened repeatedly, because an import reads it several times.</summary>
+/// <param name="Name">The file name, without its folder.</param>
+/// <param name="Open">Opens the file at its start.</param>
 internal sealed record SourceFile(string Name, Func<Stream> Open)
 {
-    /// <summary>A file on the disk.</summary>
+    /// <summary>Creates a source for a file on disk.</summary>
     public static SourceFile At(string path) =>
         new(Path.GetFileName(path), () => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
 
-    /// <summary>Finds out what the file is, and looks at all of it.</summary>
-    /// <param name="options">What somebody has decided.</param>
-    /// <param name="valueName">What the only column of such an object's export is called; null for a map.</param>
-    /// <param name="cancel">Ends it.</param>
-    /// <param name="kindOf">What an app takes the cells of a column for; null where that is not known.</param>
-    /// <exception cref="ImportException">It cannot be taken.</exception>
+    /// <summary>Detects the file's format and scans the whole file.</summary>
+    /// <param name="options">The import options.</param>
+    /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
+    /// <param name="cancel">Cancels the scan.</param>
+    /// <param name="kindOf">Returns the type that the app expects in a column. Null if the app's item type is unknown.</param>
+    /// <exception cref="ImportException">The file cannot be imported.</exception>
     public IImportSource Look(ImportOptions options, string? valueName, CancellationToken cancel, Func<string, CellText.Kind?>? kindOf = null)
     {
         var format = options.Format ?? Find();
@@ -39,7 +39,8 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
             if (text.Contains("opendocument", StringComparison.Ordinal)) throw new ImportException("it is an OpenDocument sheet: save it as .xlsx or .csv");
             return FileFormat.Xlsx;
         }
-        if (text.StartsWith("\u00d0\u00cf\u0011\u00e0", StringComparison.Ordinal)) return FileFormat.Xlsx;   // of Excel before 2007
+        // This is the signature of Excel files before 2007.
+        if (text.StartsWith("\u00d0\u00cf\u0011\u00e0", StringComparison.Ordinal)) return FileFormat.Xlsx;
         string content = text.Replace("\0", "", StringComparison.Ordinal).TrimStart('\u00ef', '\u00bb', '\u00bf', '\u00ff', '\u00fe', ' ', '\t', '\r', '\n');
         foreach (var (begins, what) in Others) if (content.StartsWith(begins, StringComparison.Ordinal)) throw new ImportException(what);
         return Path.GetExtension(Name).ToUpperInvariant() switch
@@ -50,7 +51,7 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
         };
     }
 
-    // How files begin that are no tables, and what to do with them.
+    // The signatures of unsupported file formats, each with advice for the user.
     private static readonly (string Begins, string What)[] Others =
     [
         ("%PDF", "it is a PDF: export the table as .xlsx or .csv where it was made"),
@@ -61,7 +62,7 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
         ("SQLite format 3", "it is a database. If 'hhs backup' has made it, 'hhs restore' puts that back"),
     ];
 
-    // Names of columns can stand in brackets, too.
+    // Parses the start of the file, because a CSV header can also begin with a bracket.
     private static bool IsJson(string start)
     {
         if (!start.StartsWith('[') && !start.StartsWith('{')) return false;

@@ -4,8 +4,8 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>A table whose columns have been looked at, ready to be read.</summary>
-/// <remarks>All lines are read twice, and none is kept.</remarks>
+/// <summary>A CSV or workbook table whose column types have been inferred.</summary>
+/// <remarks>The rows are read once to infer the types, and again to import them. They are not held in memory.</remarks>
 internal sealed class Table : IImportSource
 {
     private readonly IEnumerable<SheetRow> _rows;
@@ -14,12 +14,13 @@ internal sealed class Table : IImportSource
     private readonly SortedDictionary<int, string> _leftOut = [];
     private bool _hasRows;
 
-    /// <param name="rows">The lines; each enumeration reads them anew.</param>
-    /// <param name="options">What somebody has decided.</param>
-    /// <param name="hasPoint">Whether decimals follow a point where nothing else says so: a comma has another meaning in the file.</param>
-    /// <param name="valueName">What the only column of such an object's export is called; null for a map.</param>
-    /// <param name="kindOf">What an app takes the cells of a column for; null where that is not known.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <summary>Finds the header, and scans all rows to infer the column types.</summary>
+    /// <param name="rows">The rows. Each enumeration reads the file again.</param>
+    /// <param name="options">The import options.</param>
+    /// <param name="hasPoint">True to assume a decimal point in ambiguous numbers, because the file uses the comma as its separator.</param>
+    /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
+    /// <param name="kindOf">Returns the type that the app expects in a column. Null if the app's item type is unknown.</param>
+    /// <param name="cancel">Cancels the scan.</param>
     public Table(
         IEnumerable<SheetRow> rows,
         ImportOptions options,
@@ -47,7 +48,7 @@ internal sealed class Table : IImportSource
         }
     }
 
-    /// <summary>Notes of the reader that has made the lines.</summary>
+    /// <summary>Warnings from the reader that produced the rows.</summary>
     public IEnumerable<string> NotesOfFile { get; init; } = [];
 
     /// <inheritdoc/>
@@ -63,7 +64,7 @@ internal sealed class Table : IImportSource
     /// <inheritdoc/>
     public IEnumerable<ImportRow> Rows()
     {
-        int[] used = [.. Used.OrderBy(i => _columns[i].Name, StringComparer.Ordinal)];   // as maps have them
+        int[] used = [.. Used.OrderBy(i => _columns[i].Name, StringComparer.Ordinal)];   // Maps store their keys in this order.
         foreach (var row in Data())
         {
             if (row.Width > _columns.Length)
@@ -84,12 +85,12 @@ internal sealed class Table : IImportSource
         }
     }
 
-    // A separator at the end of each line makes no column.
+    // A column without a name and without values is ignored. A trailing separator on each line produces such a column.
     private IEnumerable<int> Used => Enumerable.Range(0, _columns.Length).Where(i => _columns[i].IsUsed || _header.Names[i].IsGiven);
 
     private IEnumerable<SheetRow> Data() => _rows.Where(row => row.Line > _header.Line && !_leftOut.ContainsKey(row.Line));
 
-    // The first row can have units, and the last one totals: they come after the others, which show it.
+    // The first row may hold units, and the last row may hold totals. Both are scanned after the other rows, which determine the column types.
     private void LookAtAll(CancellationToken cancel)
     {
         SheetRow? first = null, last = null;
@@ -127,7 +128,7 @@ internal sealed class Table : IImportSource
         return texts.Any(text => CellText.Of(text) == CellText.Kind.Number || NumberSpelling.HasUnit(text));
     }
 
-    // What one column says holds for the others, since one program wrote the file.
+    // A decimal mark or date order that one column proves also applies to the ambiguous columns, because one program wrote the whole file.
     private void Settle(ImportOptions options, bool hasPoint)
     {
         char[] marks = [.. _columns.Select(c => c.OwnMark).OfType<char>().Distinct()];
@@ -154,7 +155,8 @@ internal sealed class Table : IImportSource
                     nameof(DateOrder.DayFirst),
                     nameof(DateOrder.MonthFirst));
             }
-            // 15.000 is fifteen thousand in much of the world, also in a file with commas between its cells or with a time such as 8.30.
+            // In much of the world, 15.000 means fifteen thousand.
+            // Commas between cells or a time such as 8.30 do not rule that out, so the mark counts as guessed.
             bool mayBeThousands = mark == '.' && !hasPoint && column.AmbiguousNumber?.Text.Contains('.') == true;
             bool isGuessed = options.Decimal is null && (mark is null || mayBeThousands);
             char ownMark = options.Decimal is null ? column.OwnMark ?? mark ?? '.' : mark!.Value;
@@ -163,7 +165,7 @@ internal sealed class Table : IImportSource
         }
     }
 
-    // Copied out of a page or a chat.
+    // Detects a Markdown code fence, which appears when a table is copied from a web page or a chat.
     private static bool IsFence(SheetRow row) => row.Filled == 1 && row.Cells[0].Text.StartsWith("```", StringComparison.Ordinal);
 
     private const int NamesMax = 20;

@@ -3,20 +3,20 @@ using System.Text.Unicode;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>A file as text. What is not in the encoding that it should be in is refused, by line, and never replaced.</summary>
+/// <summary>Strict text decoder for an import file. Invalid bytes are never replaced: they cause an error, which for UTF-8 names the line.</summary>
 internal sealed class TextFile
 {
     private readonly Func<Stream> _open;
     private readonly Encoding _encoding;
 
-    /// <param name="open">Opens the file from its beginning.</param>
-    /// <param name="encoding">The name of its encoding; null for UTF-8, or UTF-16 where it shows.</param>
+    /// <param name="open">Opens the file at its start.</param>
+    /// <param name="encoding">The name of the encoding. Null for UTF-8, or for UTF-16 if the first bytes indicate that.</param>
     public TextFile(Func<Stream> open, string? encoding) => (_open, _encoding) = (open, encoding is null ? Show(open) : Named(encoding));
 
-    /// <summary>Reads it from its beginning.</summary>
+    /// <summary>Opens a reader at the start of the file.</summary>
     public TextReader Open() => new Checked(this, new StreamReader(_open(), _encoding, detectEncodingFromByteOrderMarks: true, BufferBytes));
 
-    /// <summary>Its bytes as UTF-8.</summary>
+    /// <summary>Opens the file as a UTF-8 stream, transcoding it if necessary.</summary>
     public Stream OpenUtf8()
     {
         var stream = _open();
@@ -28,13 +28,13 @@ internal sealed class TextFile
             [0xfe, 0xff, ..] => Encoding.BigEndianUnicode,
             _ => _encoding,
         };
-        // A byte order mark is passed over.
+        // Skip the byte order mark.
         if (marked is UnicodeEncoding && start[0] is 0xff or 0xfe) stream.Position = 2;
         else stream.Position = start is [0xef, 0xbb, 0xbf] ? 3 : 0;
         return marked is UTF8Encoding ? stream : Encoding.CreateTranscodingStream(stream, marked, Encoding.UTF8);
     }
 
-    /// <summary>What is wrong with a text that is not what its encoding asks for.</summary>
+    /// <summary>Creates the exception for bytes that are invalid in the file's encoding.</summary>
     public ImportException NotReadable()
     {
         if (_encoding is not UTF8Encoding) return new($"it is not {_encoding.WebName}", nameof(ImportOptions.Encoding));
@@ -62,7 +62,7 @@ internal sealed class TextFile
         }
     }
 
-    // The words around the first byte that is none of UTF-8.
+    // Returns the text around the first non-ASCII byte, decoded as windows-1252.
     private static string Excerpt(byte[] line)
     {
         int bad = 0;
@@ -87,7 +87,7 @@ internal sealed class TextFile
         }
     }
 
-    // UTF-16 without a mark shows by its zeros: no text of this kind begins with one.
+    // Detects UTF-16 without a byte order mark by its zero bytes, which do not occur at the start of other text files.
     private static Encoding Show(Func<Stream> open)
     {
         using var stream = open();
@@ -103,10 +103,10 @@ internal sealed class TextFile
 
     private static readonly Encoding Western = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
 
-    // With its mark: the reader would go on with a lenient encoding where it finds one that was not announced.
+    // The encoding must declare its byte order mark. Otherwise StreamReader switches to a lenient encoding when it finds that mark.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
-    // The reader makes twice as many bytes of characters of it: more would be an array that only a whole collection frees, and a file is opened several times.
+    // StreamReader allocates a character buffer of twice this size. A much larger buffer would go to the large object heap each time the file is opened.
     private const int BufferBytes = 16 * 1024;
     private const int LineBytesMax = 1 << 20;
     private const int ExcerptBytes = 20;
@@ -122,7 +122,7 @@ internal sealed class TextFile
         public override int Read(char[] buffer, int index, int count) =>
             Decoded((text, buffer, index, count), static r => r.text.Read(r.buffer, r.index, r.count));
 
-        /// <summary>The next line; of a very long one its beginning.</summary>
+        /// <summary>Reads the next line. A line that exceeds the size limit of a row is truncated.</summary>
         public override string? ReadLine() => Decoded(this, reader => reader.Line());
 
         private string? Line()

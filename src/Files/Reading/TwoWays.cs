@@ -1,23 +1,23 @@
 namespace Hhs.Files.Reading;
 
-/// <summary>Cells that can be read in two ways: which of them show the one, and which the other.</summary>
+/// <summary>Evidence for choosing between two readings of a column, such as decimal point or comma, and day or month first.</summary>
 internal sealed class TwoWays
 {
     private (int Line, string Text)? _firstOnly, _secondOnly, _either;
 
-    /// <summary>Whether all are read in the first way, or all in the second; null where they do not say, or do not agree.</summary>
+    /// <summary>True if some cells need the first reading, and false if some need the second. Null if no cell decides, or if the cells disagree.</summary>
     public bool? IsFirst => (_firstOnly, _secondOnly) switch { (not null, null) => true, (null, not null) => false, _ => null };
 
-    /// <summary>One that means something else in the other way, where none says which; null if there is none.</summary>
+    /// <summary>A cell whose value differs between the readings, if no other cell decides the reading. Otherwise null.</summary>
     public (int Line, string Text)? Ambiguous => _firstOnly is null && _secondOnly is null ? _either : null;
 
-    /// <summary>One that cannot be read in a way.</summary>
+    /// <summary>Returns a cell that is invalid in the given reading, or null if all cells are valid.</summary>
     public (int Line, string Text)? Against(bool first) => first ? _secondOnly : _firstOnly;
 
-    /// <summary>Looks at a cell.</summary>
-    /// <param name="first">What it means in the first way; null where it cannot be read so.</param>
-    /// <param name="second">What it means in the second.</param>
-    /// <param name="cell">The cell.</param>
+    /// <summary>Records the readings of one cell.</summary>
+    /// <param name="first">The value in the first reading, or null if the cell is invalid in that reading.</param>
+    /// <param name="second">The value in the second reading, or null if the cell is invalid in that reading.</param>
+    /// <param name="cell">The cell's line number and text.</param>
     public void Look(object? first, object? second, (int, string) cell)
     {
         if (second is null) _firstOnly ??= cell;

@@ -4,14 +4,14 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>Value of one cell that somebody has typed, as a text or as what the others of its column are.</summary>
-/// <remarks>A text among numbers would stand above all of them in whatever compares them.</remarks>
+/// <summary>Converts a value that a user has typed to the type of the other values in its column.</summary>
+/// <remarks>Without the conversion, a string among numbers would compare greater than all of them.</remarks>
 internal static class TypedCell
 {
-    /// <summary>Reads what was typed: a number among numbers, a date among dates; a text where it is none, or they are texts.</summary>
-    /// <param name="text">What was typed.</param>
-    /// <param name="others">The values that the column has.</param>
-    /// <exception cref="ImportException">It can be read in two ways.</exception>
+    /// <summary>Parses typed text as a number, boolean or date if the column has that type and the text fits. Otherwise returns the text.</summary>
+    /// <param name="text">The text that the user typed.</param>
+    /// <param name="others">The column's existing values.</param>
+    /// <exception cref="ImportException">The text is ambiguous.</exception>
     public static Literal Read(string text, IEnumerable<Literal> others)
     {
         if (KindOf(others) is not { } kind) return text;
@@ -24,7 +24,7 @@ internal static class TypedCell
         return column.Kind is "nothing" or "text" ? text : column.Read(cell) ?? text;
     }
 
-    // Dates are stored as texts: one among words says nothing of the others.
+    // Dates are stored as strings, so a column counts as dates only if all its values are dates.
     private static CellText.Kind? KindOf(IEnumerable<Literal> others)
     {
         var kinds = others.Select(other => other switch

@@ -1,9 +1,9 @@
 namespace Hhs.Files.Reading;
 
-/// <summary>A stream that is read once, from its beginning to its end, by whoever has to know what passes.</summary>
+/// <summary>Read-only, forward-only stream that lets a subclass inspect the bytes that pass through.</summary>
 internal abstract class WatchedStream(Stream bytes) : Stream
 {
-    /// <summary>What has been read, before the reader gets it.</summary>
+    /// <summary>Inspects a block of bytes before the reader receives it.</summary>
     protected abstract void Look(ReadOnlySpan<byte> read);
 
     public override int Read(Span<byte> buffer)

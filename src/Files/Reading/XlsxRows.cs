@@ -4,7 +4,7 @@ using ExcelDataReader.Exceptions;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>The rows of a sheet of a workbook, as people see them.</summary>
+/// <summary>The rows of one workbook sheet as a user sees them. A merged cell is repeated in each of its rows.</summary>
 /// <param name="open">Opens the workbook.</param>
 /// <param name="sheet">The sheet's name.</param>
 internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<SheetRow>
@@ -12,7 +12,7 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
     private readonly Dictionary<(int Line, int Column), int> _merged = [];
     private int _width;
 
-    /// <summary>The rows of a sheet: the one that somebody has named, or else the only one that has a table.</summary>
+    /// <summary>Opens the named sheet. Without a name, opens the only visible sheet that has a table.</summary>
     public static XlsxRows Open(Func<Stream> open, string? asked, CancellationToken cancel)
     {
         var sheets = Read(open, book => book.Sheets.Where(s => s.IsVisible || string.Equals(s.Name, asked, StringComparison.OrdinalIgnoreCase)).Select(s =>
@@ -40,7 +40,7 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
         var shown = new Dictionary<int, (Cell Cell, int LastLine)>();
         foreach (var (line, found) in Read(open, book => book.Sheets.First(s => s.Name == sheet).Rows))
         {
-            if (found.All(c => c.IsEmpty)) continue;   // of a row that is merged with the one above
+            if (found.All(c => c.IsEmpty)) continue;   // A row can be empty because it is merged with the row above.
             var cells = found;
             if (cells.Length < _width) Array.Resize(ref cells, _width);
             for (int i = 0; i < cells.Length; i++)
@@ -60,7 +60,7 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    // How wide it is, and which cells are one, shows at its end.
+    // Reads the whole sheet once, because its width and its merged cells are known only at the end.
     private void Look(CancellationToken cancel)
     {
         var merged = Read(open, book => book.Sheets.Where(s => s.Name == sheet).Take(1).Select(s =>

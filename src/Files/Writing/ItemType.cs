@@ -4,10 +4,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>An app's own type for the items of a map or log.</summary>
-/// <param name="Properties">The names of their properties in JSON.</param>
-/// <param name="TypeOf">The type of a property; null where that does not say what its JSON is.</param>
-/// <param name="WhyNot">Why a value is none; null where it is one.</param>
+/// <summary>Description of the app's item type for a map or log.</summary>
+/// <param name="Properties">The JSON names of the type's properties.</param>
+/// <param name="TypeOf">Returns a property's .NET type, or null if that type does not determine the JSON form.</param>
+/// <param name="WhyNot">Returns the reason why a value is not a valid item, or null if it is valid.</param>
 internal sealed record ItemType(IReadOnlyList<string> Properties, Func<string, Type?> TypeOf, Func<Literal, string?> WhyNot)
 {
     private readonly PropertyNames _names = new(Properties);
@@ -15,7 +15,7 @@ internal sealed record ItemType(IReadOnlyList<string> Properties, Func<string, T
     public static ItemType Of<T>(ItemSerializer<T> format) where T : notnull =>
         new([.. format.Names], format.TypeOf, value => format.TryRead(value, out _, out string why) ? null : why);
 
-    /// <summary>What the cells of a column have to be: a telephone number is a text, though it may look like a number.</summary>
+    /// <summary>Returns the cell type that a column's property requires, or null. For example, a string property keeps a telephone number as text.</summary>
     public CellText.Kind? KindOf(string column) => TypeOf(_names.Nearest(column) ?? column) is not { IsEnum: false } type ? null : Type.GetTypeCode(type) switch
     {
         TypeCode.String or TypeCode.Char => CellText.Kind.Word,

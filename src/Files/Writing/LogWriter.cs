@@ -10,10 +10,11 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>Rows as records of a log.</summary>
+/// <summary>Imports rows as the records of a log.</summary>
 /// <remarks>
-/// A log may have two equal records, so that one is there says nothing. The nonce of each operation says of which import it is, what it writes, and as the
-/// how manyth of its kind: the same import finds it again, whoever has begun it. A row that it does not find so can be there in another spelling.
+/// A log may contain equal records, so equality does not prove that a row was already imported.
+/// Instead, each operation's nonce encodes the import's name, the record's content, and the number of equal rows before it.
+/// A repeated import recognizes these nonces on any device. A row without a matching nonce may still be stored in another spelling, such as "12" for 12.
 /// </remarks>
 internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, ImportOptions options) : RowWriter(options)
 {
@@ -60,7 +61,7 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         }
     }
 
-    // The operations of other nested logs are in the root's entries, too.
+    // Returns the value that an operation appends to the target log, or null. The root's entries also hold the operations of other nested logs.
     private Literal? Appended(Literal.Map payload)
     {
         string owner = log.Root.ToString();
@@ -68,7 +69,8 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         return owner == log.Id.ToString() ? payload["value"] : null;
     }
 
-    // A log can be long. Only those records are kept in memory that no row finds by its nonce, and that one can be the same as.
+    // Loads the stored records that may be other spellings of the file's rows.
+    // A log can be long, so a record is loaded only if no row has its nonce and some unmatched row has its hash.
     private async Task FindRespelledAsync(IImportSource source, CancellationToken cancel)
     {
         HashSet<ulong> found = [];
@@ -83,7 +85,7 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         }
         _count.Clear();
         if (sought.Count == 0) return;
-        HashSet<(ulong, bool)> kept = [];   // two devices can have written one record at the same time
+        HashSet<(ulong, bool)> kept = [];   // Two devices can have imported the same record concurrently.
         await foreach (var (record, isOwn, value) in ImportedAsync(cancel).ConfigureAwait(false))
         {
             if (value is null || found.Contains(record) || !sought.Contains(_storedRows.HashOf(value))) continue;
@@ -126,7 +128,7 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
     }
 
     /// <inheritdoc/>
-    /// <remarks>Bank statements overlap, and nothing is taken out of a log again.</remarks>
+    /// <remarks>Duplicates need a warning, because files such as bank statements often overlap, and a record cannot be removed from a log.</remarks>
     protected override string? Doubt => _twice == 0 ? null : string.Create(
         CultureInfo.InvariantCulture, $"the log has {_twice} of these rows by an import with another name, too: files that overlap need one name");
 
@@ -140,6 +142,6 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         return content + before;
     }
 
-    private const int MarkLength = 12;   // 72 bits
+    private const int MarkLength = 12;   // Twelve Base64 characters hold 72 bits.
     private const int PageEntries = 256;
 }

@@ -10,11 +10,11 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>Rows as items of a map: a column is their key, the others are properties.</summary>
-/// <param name="map">The record under the map; null for one that is not made yet.</param>
-/// <param name="type">What the app takes the items for; null where that is not known.</param>
-/// <param name="options">What somebody has decided.</param>
-/// <remarks>An empty cell takes a property's value away, and makes none. What the file has no column for stays as it is.</remarks>
+/// <summary>Imports rows as the items of a map. One column holds the keys, and the other columns are properties.</summary>
+/// <param name="map">The record that stores the map, or null if the map has not been created yet.</param>
+/// <param name="type">The app's item type, or null if it is unknown.</param>
+/// <param name="options">The import options.</param>
+/// <remarks>An empty cell removes the property's value, and never creates a property. Properties without a column in the file are unchanged.</remarks>
 internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions options) : RowWriter(options)
 {
     private readonly HashSet<string> _keys = new(StringComparer.Ordinal);
@@ -26,16 +26,16 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     /// <inheritdoc/>
     public override string? ValueName => null;
 
-    /// <summary>The record under the map; null as long as that is not made.</summary>
+    /// <summary>The record that stores the map. Null until the map has been created.</summary>
     public ObjectHandle? Map { get; set; } = map;
 
-    /// <summary>What the column of the keys is called in an export. It is no property.</summary>
+    /// <summary>The name of the key column in an export. That column is not a property.</summary>
     public const string KeyColumn = "key";
 
-    /// <summary>What it is called where the items have a property of that name.</summary>
+    /// <summary>The name of the key column if the items also have a property named <c>key</c>.</summary>
     public const string KeyBesideKey = "key/";
 
-    /// <summary>What the value of an item without properties is called there: no property has such a name.</summary>
+    /// <summary>The name of the column for items that are plain values without properties. No property can have this name.</summary>
     public const string ItselfColumn = "value/";
 
     /// <inheritdoc/>
@@ -58,10 +58,11 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         bool IsMeant(string column, string property) => type?.Properties.Contains(property) == true || HasValuesOf(source, column, property, cancel);
     }
 
-    // A field of the record is KEY/PROPERTY.
+    // A property name must not contain a slash, because the record's fields are named KEY/PROPERTY.
     private static string WithoutSlash(string column) => column.Replace('/', '-');
 
-    // Earlier releases wrote Price € into Price. The same file then goes there again, since it overwrites nothing.
+    // Returns true if a property already holds the column's values. Earlier releases imported the column "Price €" into the property "Price".
+    // Importing the same file again uses that property, because doing so overwrites nothing.
     private bool HasValuesOf(IImportSource source, string column, string property, CancellationToken cancel)
     {
         bool hasAny = false;
@@ -77,7 +78,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return hasAny;
     }
 
-    // A key that is there counts before the value of the cell: 12.50 is a text in one file, and 12.5 in the next.
+    // Returns a row's key, preferring the spelling of an existing key. For example, 12.50 is text in one file and the number 12.5 in the next.
     private string KeyIn(ImportRow row)
     {
         int at = row.Fields!.Count - 1;
@@ -87,14 +88,14 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         if (_items.Count == 0 || key.Length == 0) return key;
         string? cell = row.Texts?[at];
         if (cell is [not CellText.Mark, ..] && _items.ContainsKey(cell)) return cell;
-        // A Mac has letters with accents as two characters.
+        // macOS writes an accented letter as two code points.
         if (!Ascii.IsValid(key) && Accents.Spellings(key).FirstOrDefault(_items.ContainsKey) is { } spelled) return spelled;
         if (cell != key) return key;
         string?[] dates = [DateSpelling.Read(key, dayFirst: true), DateSpelling.Read(key, dayFirst: false)];
         return dates.OfType<string>().Distinct().ToArray() is [var only] && _items.ContainsKey(only) ? only : key;
     }
 
-    // Offers the columns that have another value in each row.
+    // Creates the exception for a missing key column. It suggests the columns whose values are unique.
     private static ImportException NoKey(IImportSource source, string[] columns, CancellationToken cancel)
     {
         var keys = columns
@@ -140,12 +141,12 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             lines.Add(item.Key, row.Line);
             (_items.ContainsKey(item.Key) ? changed : added).Add(item);
         }
-        // What an item that was removed had is no part of one that comes in its place.
+        // A new item must not inherit the properties of a removed item with the same key.
         if (!_isEmpty) added = [.. await Map!.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New(added), null, cancel).ConfigureAwait(false)];
         string last = "";
         foreach (var batch in ItemBatches.Of([.. changed, .. added]))
         {
-            // One that takes several operations is counted with the first.
+            // An item that spans several operations is counted only with the first operation.
             string[] keys = [.. batch.Select(item => item.Key).Where(key => key != last)];
             last = batch[^1].Key;
             int old = keys.Count(_items.ContainsKey);
@@ -153,7 +154,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         }
     }
 
-    // What has to be written for a row; null where it is not taken, or nothing differs.
+    // Returns the changes to write for a row. Returns null if the row is rejected or already stored.
     private StoredItem? DifferenceOf(ImportRow row)
     {
         if (!TryTake(row, out string key, out var properties, out string why))
@@ -166,7 +167,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         var known = old?.Properties ?? Literal.Map.Empty;
         var itself = properties.Find(p => p.Key == ItselfColumn).Value ?? old?.Itself ?? Literal.Boolean.True;
         properties.RemoveAll(p => p.Key == ItselfColumn);
-        // A spreadsheet has saved the barcode as 4.00638E+12, and the item still has all its digits.
+        // Keep a stored barcode with all its digits if a spreadsheet has rounded the cell to 4.00638E+12.
         properties.RemoveAll(p => p.Value is Literal.String text && RoundedCode.IsOf(text.Value, known[p.Key]));
         Literal Written() => itself.Equals(Literal.Boolean.True)
             ? MapOf([.. known.Entries.ToArray().Select(p => KeyValuePair.Create(p.Key, (Literal?)p.Value)), .. properties])
@@ -185,14 +186,14 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return new(key, itself, Literal.Map.FromPairs([.. properties.Select(p => KeyValuePair.Create(p.Key, p.Value ?? ItemJson.Absent))]));
     }
 
-    // Of equal names the last one counts, and takes the others' place also where its cell is empty.
+    // If a name occurs several times, the last occurrence wins, even if its cell is empty.
     private static Literal.Map MapOf(IReadOnlyList<KeyValuePair<string, Literal?>> properties)
     {
         var latest = properties.Reverse().DistinctBy(p => p.Key);
         return Literal.Map.FromPairs([.. latest.Where(p => p.Value is not null).Select(p => KeyValuePair.Create(p.Key, p.Value!))]);
     }
 
-    // How many fields they take only the record knows.
+    // Splits the batch in half if it is too large, because only the record knows how many fields the items need.
     private async Task PutAsync(IReadOnlyList<StoredItem> items)
     {
         try
@@ -238,17 +239,17 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return why.Length == 0;
     }
 
-    // A key that is marked or named as a text is meant as it stands.
+    // Returns true for a new key that a spreadsheet has rounded. A key that is escaped as text or listed in the Text option is accepted as written.
     private bool IsRounded(string key, ImportRow row) =>
         RoundedCode.Is(key) && !_items.ContainsKey(key) && row.Texts?.Contains(key) == true && !Options.Text.Contains(_key, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The key that a value stands for.</summary>
+    /// <summary>Converts a cell's value to a map key.</summary>
     public static string KeyOf(Literal? value) => value switch { null => "", Literal.String text => text.Value, _ => value.ToString() };
 
-    /// <summary>Whether a column is taken for that of the keys if nobody says which.</summary>
+    /// <summary>Returns true if a column is used as the key column by default.</summary>
     public static bool IsKey(string column) => column is KeyColumn or KeyBesideKey || IsId(column);
 
-    /// <summary>Whether it is that one where none is called so.</summary>
+    /// <summary>Returns true for the <c>id</c> column, which holds the keys if no column is named <c>key</c>.</summary>
     public static bool IsId(string column) => PropertyNames.AreSame(column, "id");
 
     private static bool IsSame(Literal? was, Literal? value)
@@ -257,7 +258,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return value.Equals(was) || IsSameNumber(value, was) || IsSameNumber(was, value);
     }
 
-    // Apps keep 1.10 as text, see ItemJson.
+    // Apps store the decimal 1.10 as a string. See ItemJson.
     private static bool IsSameNumber(Literal? number, Literal? text)
     {
         if (number is not Literal.Number { Value: var value } || text is not Literal.String { Value: var written }) return false;

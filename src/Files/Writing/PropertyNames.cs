@@ -4,10 +4,10 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>Property names for the columns of a file.</summary>
+/// <summary>Matches the columns of a file to property names.</summary>
 /// <remarks>
-/// A column finds the property of its exact name, or else one that differs in case, blanks and punctuation. Signs and accents can mean
-/// something else: Tax % is only similar to Tax. Vowel signs, as Hindi and Thai have them, are letters like any other.
+/// A column matches the property with its exact name, or else a property that differs only in case, spaces and punctuation.
+/// Symbols and accents can change the meaning, so "Tax %" is only similar to "Tax". Vowel signs, as in Hindi and Thai, count as letters.
 /// </remarks>
 internal sealed class PropertyNames
 {
@@ -15,13 +15,13 @@ internal sealed class PropertyNames
     private readonly Dictionary<string, string> _plain = new(StringComparer.Ordinal), _similar = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _ofColumns = new(StringComparer.Ordinal);
 
-    /// <param name="names">Names that there are.</param>
+    /// <param name="names">The existing property names.</param>
     public PropertyNames(params IEnumerable<string> names)
     {
         foreach (string name in names) Add(name);
     }
 
-    /// <summary>Adds a name that there is.</summary>
+    /// <summary>Adds an existing property name.</summary>
     public void Add(string name)
     {
         if (!_exact.Add(name)) return;
@@ -29,16 +29,16 @@ internal sealed class PropertyNames
         if (Letters(name) is { Length: > 0 } letters) _similar.TryAdd(letters, name);
     }
 
-    /// <summary>Whether there is such a name, however it is spelled.</summary>
+    /// <summary>Returns true if a property has the same or a similar name.</summary>
     public bool Has(string name) => Nearest(name) is not null;
 
-    /// <summary>The property that is called like a column, or has a similar name; null for none.</summary>
+    /// <summary>Returns the property with the same name as a column, or else with a similar name. Returns null if there is neither.</summary>
     public string? Nearest(string column) => Same(column) ?? _similar.GetValueOrDefault(Letters(column));
 
-    /// <summary>Gives each column of a file a property of its own.</summary>
-    /// <param name="columns">The columns' names.</param>
-    /// <param name="isMeant">Whether a column is meant for a property whose name is only similar.</param>
-    /// <returns>A note for each column that has such a property.</returns>
+    /// <summary>Assigns a distinct property to each column of a file.</summary>
+    /// <param name="columns">The column names.</param>
+    /// <param name="isMeant">Returns true if a column should use a property whose name is only similar.</param>
+    /// <returns>A note for each column whose name is only similar to an unused property.</returns>
     public List<string> Assign(IReadOnlyList<string> columns, Func<string, string, bool> isMeant)
     {
         var taken = new HashSet<string>(StringComparer.Ordinal);
@@ -63,29 +63,30 @@ internal sealed class PropertyNames
         return notes;
     }
 
-    /// <summary>The property that a column is: one that there is, or else a new one.</summary>
+    /// <summary>Returns the existing or new property for a column.</summary>
     public string Of(string column) => _ofColumns.TryGetValue(column, out string? name) ? name : _ofColumns[column] = Same(column) ?? column;
 
-    /// <summary>The column with a name, however it is spelled.</summary>
+    /// <summary>Returns the column with the same or a similar name, or null.</summary>
     public static string? Find(IEnumerable<string> columns, string name) => new PropertyNames(columns).Nearest(name);
 
-    /// <summary>Whether two names are one, however they are spelled.</summary>
+    /// <summary>Returns true if two names have the same letters and digits, ignoring case, accents and symbols.</summary>
     public static bool AreSame(string one, string other) => Letters(one) == Letters(other);
 
-    /// <summary>A name without case, blanks and punctuation.</summary>
+    /// <summary>Normalizes a name: converts it to upper case, and removes spaces and punctuation.</summary>
     public static string Plain(string name)
     {
         var plain = new StringBuilder();
         bool isApart = false;
-        // A Mac has letters with accents as two characters.
+        // macOS writes an accented letter as two code points.
         foreach (var rune in Accents.Spellings(name)[^1].EnumerateRunes())
         {
             bool counts = IsLetter(rune) || IsAccent(rune) || Rune.IsSymbol(rune) || rune.Value is '%' or '‰' or '٪' or '％' or '#';
-            if (isApart && Rune.IsDigit(rune) && plain.Length > 0 && char.IsDigit(plain[^1])) plain.Append('.');   // Q1.1 is not Q11
+            // Keep digit groups apart, because Q1.1 is not Q11.
+            if (isApart && Rune.IsDigit(rune) && plain.Length > 0 && char.IsDigit(plain[^1])) plain.Append('.');
             if (counts) plain.Append(Rune.ToUpperInvariant(rune).ToString());
             isApart = !counts;
         }
-        return name.EndsWith('-') ? $"{plain}-" : plain.ToString();   // the blood group A-
+        return name.EndsWith('-') ? $"{plain}-" : plain.ToString();   // Keep a trailing minus, as in the blood group A-.
     }
 
     private string? Same(string column) => _exact.Contains(column) ? column : _plain.GetValueOrDefault(Plain(column));

@@ -7,7 +7,7 @@ using Hhs.Model.Types.GrowSet;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>Rows as elements of a set, or of one that only grows.</summary>
+/// <summary>Imports rows as the elements of a set or a grow-only set.</summary>
 internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWriter(options)
 {
     private readonly HashSet<ContentHash> _seen = [];
@@ -62,7 +62,7 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
         }
     }
 
-    // Asked at the first row that is missing, and so before the first write.
+    // Loads the set's elements. This happens at the first missing row, and therefore before the first write.
     private async Task<StoredRows> ElementsAsync(CancellationToken cancel)
     {
         var stored = new StoredRows(Options);

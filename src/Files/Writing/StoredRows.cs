@@ -6,12 +6,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>Rows that a log or set has, to be found again by a file whose columns are taken for something else.</summary>
+/// <summary>Index of the rows in a log or set. It recognizes a stored row even if the file's columns are now inferred as other types.</summary>
 /// <remarks>
-/// The reference 4712 is a number in one bank statement, and a text in the next, where F-19 stands below it. A later release can also read
-/// more spellings than the one that stored a row. So a cell is the same as a stored value if its text can be read as that value.
+/// For example, the reference 4712 is a number in one bank statement, and text in the next because that column also has F-19.
+/// A later release may also parse more formats than the release that stored a row.
+/// So a cell matches a stored value if the cell's text can be read as that value.
 /// </remarks>
-/// <param name="options">The options of the import.</param>
+/// <param name="options">The import options.</param>
 internal sealed partial class StoredRows(ImportOptions options)
 {
     private readonly Dictionary<int, List<(Literal Value, int Count)>> _byHash = [];
@@ -28,9 +29,9 @@ internal sealed partial class StoredRows(ImportOptions options)
         else rows[at] = (value, rows[at].Count + 1);
     }
 
-    /// <summary>Whether a stored row is the same as one of the file. Each is found once, since a file can have two equal rows.</summary>
+    /// <summary>Returns true if a stored row matches a row of the file. Each stored row matches only once, because a file can have equal rows.</summary>
     /// <param name="row">The file's row.</param>
-    /// <param name="value">The value that would be stored for it.</param>
+    /// <param name="value">The value that would be stored for that row.</param>
     public bool Take(ImportRow row, Literal value)
     {
         if (_byHash.Count == 0) return false;
@@ -44,7 +45,9 @@ internal sealed partial class StoredRows(ImportOptions options)
         return false;
     }
 
-    /// <summary>Whether a row is stored without a minus that earlier releases overlooked, as in –£5 and 5 €-. It is found once.</summary>
+    /// <summary>
+    /// Returns true if a row is stored without a minus sign that earlier releases overlooked, as in –£5 and 5 €-. Each stored row matches only once.
+    /// </summary>
     public bool TakeUnsigned(ImportRow row)
     {
         if (_withUnits.Count == 0 || _byHash.Count == 0 || row is not { Fields: { } fields, Texts: { } texts }) return false;
@@ -54,10 +57,10 @@ internal sealed partial class StoredRows(ImportOptions options)
         return !unsigned.SequenceEqual(fields) && Take(earlier, earlier.Whole!);
     }
 
-    /// <summary>The reason why such a row is not taken.</summary>
+    /// <summary>The reason for rejecting a row that is stored without its minus sign.</summary>
     public const string Unsigned = "it is stored without its minus, which earlier releases overlooked: correct the stored row";
 
-    /// <summary>The hashes that a stored row can have if it is the same as one of the file.</summary>
+    /// <summary>Returns the hashes that a stored row can have if it matches the given row of the file.</summary>
     public IEnumerable<int> HashesOf(ImportRow row, Literal value)
     {
         yield return HashOf(value);
@@ -65,7 +68,7 @@ internal sealed partial class StoredRows(ImportOptions options)
         yield return fields.Count == 1 ? HashOf(texts[0]) : fields.Select((field, i) => HashOf(field.Key, texts[i])).Aggregate((sum, hash) => sum ^ hash);
     }
 
-    /// <summary>A hash that is the same for all the ways to read a row.</summary>
+    /// <summary>Returns a hash that is the same for all readings of a row.</summary>
     public int HashOf(Literal row)
     {
         if (row is not Literal.Map map) return HashOf(row, _withUnits.Count > 0);
@@ -76,7 +79,7 @@ internal sealed partial class StoredRows(ImportOptions options)
 
     private int HashOf(string name, Literal value) => HashOf(value, HasUnits(name)) is not 0 and var hash ? HashCode.Combine(PlainOf(name), hash) : 0;
 
-    // Without the place of the decimal mark, the sign, and the order of day and month; 0 for no value.
+    // The hash ignores the position of the decimal mark, the sign, and the order of day and month. It is 0 for a missing value.
     private static int HashOf(Literal value, bool hasUnits)
     {
         if (value is Literal.String text)
@@ -94,7 +97,7 @@ internal sealed partial class StoredRows(ImportOptions options)
 
     private bool IsSame(Literal stored, ImportRow row)
     {
-        if (row is not { Fields: { } fields, Texts: { } texts }) return false;   // JSON says what its values are
+        if (row is not { Fields: { } fields, Texts: { } texts }) return false;   // JSON values have explicit types, so they have no other reading.
         if (fields.Count == 1) return IsSame(stored, fields[0].Value, texts[0], HasUnits(fields[0].Key));
         if (stored is not Literal.Map map) return false;
         var left = map.Entries.ToArray().ToDictionary(StringComparer.Ordinal);

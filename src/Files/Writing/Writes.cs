@@ -1,30 +1,30 @@
 namespace Hhs.Files.Writing;
 
-/// <summary>Writes that are under way, in order, and how far they are stored.</summary>
+/// <summary>Queue of an import's writes in progress. It limits their number, and tracks the last line that is stored.</summary>
 internal sealed class Writes
 {
     private readonly Queue<(Task Done, int Line, Action Stored)> _underWay = [];
 
-    /// <summary>The line up to which all is stored.</summary>
+    /// <summary>The number of the last line up to which all writes are stored.</summary>
     public int Line { get; private set; }
 
-    /// <summary>Adds one; waits while there are too many.</summary>
-    /// <param name="done">Ends when it is stored.</param>
-    /// <param name="line">The last line that is in it.</param>
-    /// <param name="stored">Counts it then.</param>
+    /// <summary>Adds a write. If the queue is then full, waits for the oldest write.</summary>
+    /// <param name="done">Completes when the write is stored.</param>
+    /// <param name="line">The last line that the write contains.</param>
+    /// <param name="stored">Runs after the write is stored, to count its rows.</param>
     public async Task AddAsync(Task done, int line, Action stored)
     {
         _underWay.Enqueue((done, line, stored));
         if (_underWay.Count >= AtOnce) await EndAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Waits for all; the first that fails ends it.</summary>
+    /// <summary>Waits for all writes in order. Throws at the first write that fails.</summary>
     public async Task EndAllAsync()
     {
         while (_underWay.Count > 0) await EndAsync().ConfigureAwait(false);
     }
 
-    /// <summary>After one has failed, or somebody has stopped it: lets the others end, so that it can be told what is stored.</summary>
+    /// <summary>Waits for the remaining writes after a failure or cancellation, up to a timeout, so that the report can count the stored rows.</summary>
     public async Task SettleAsync(TimeSpan patience)
     {
         await Task.WhenAll(_underWay.Select(w => w.Done)).WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
