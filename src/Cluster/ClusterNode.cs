@@ -47,12 +47,12 @@ public static class ClusterNode
         {
             throw new ConfigurationException(
                 "hhs.journal.akka-persistence: nodes of a cluster share a store, which is PostgreSQL; "
-                + $"{settings.Journal.AkkaPersistence} is one process's alone");
+                + $"{settings.Journal.AkkaPersistence} can be used by only one process");
         }
         if (settings.Store is null && !settings.Journal.IsShared)
-            throw new ConfigurationException("hhs.journal.provider: nodes of a cluster share a store, which is PostgreSQL; a data folder is one node's alone");
+            throw new ConfigurationException("hhs.journal.provider: nodes of a cluster share a store, which is PostgreSQL; a data folder belongs to one node");
         if (settings.Identity is null && settings.IdentityPath is null)
-            throw new ConfigurationException("nodes of a cluster have one identity between them: none is given");
+            throw new ConfigurationException("nodes of a cluster must share one identity, and none is set");
         return settings with
         {
             Registry = services =>

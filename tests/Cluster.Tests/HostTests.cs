@@ -65,11 +65,12 @@ public sealed class HostTests
     {
         using var certificates = new Certificates();
         string tls = Certificates.Hocon(certificates.For("one"));
-        await Told(TestCluster.Hasty.WithFallback(HhsSettings.Reference), "the actor system is in no cluster: make its configuration by ClusterNode.Configure");
+        await Told(TestCluster.Hasty.WithFallback(HhsSettings.Reference),
+            "the actor system is in no cluster: build its configuration with ClusterNode.Configure");
         await Told(ConfigurationFactory.ParseString(tls).WithFallback(TestCluster.Hasty).WithFallback(ClusterNode.Reference).WithFallback(HhsSettings.Reference),
-            "the actor system listens without TLS: make its configuration by ClusterNode.Configure");
+            "the actor system listens without TLS: build its configuration with ClusterNode.Configure");
         await Told(ConfigurationFactory.ParseString("akka.actor.provider = cluster").WithFallback(TestCluster.Hasty),
-            "the actor system lacks what nodes of a cluster need: make its configuration by ClusterNode.Configure");
+            "the actor system lacks what nodes of a cluster need: build its configuration with ClusterNode.Configure");
 
         async Task Told(Config config, string what)
         {

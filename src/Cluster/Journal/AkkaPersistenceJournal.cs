@@ -416,7 +416,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             if (events.Count == 0) return (last, Head.Of(_streams.Last(Payloads(id))));   // The events were deleted, so the object has been dropped.
             if (IndexEvents.ReadHead(id, Index(id), events[0]) is { } head) return (last, head);
             if (attempt > 0)
-                throw PostgresFaults.Of(JournalFault.Corrupt, _system.Store, $"how object {id} stands cannot be read, although it was written anew");
+                throw PostgresFaults.Of(JournalFault.Corrupt, _system.Store, $"the summary of object {id} cannot be read, even after a repair");
             Repair(id, NoneKnown);
         }
     }

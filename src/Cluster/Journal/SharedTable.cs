@@ -58,7 +58,7 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
             byte[] value = from.Bytes().ToArray();
             changes.Add(new(key, hasValue ? value : null));
         }
-        if (e.Manifest is not (Changes or Whole)) throw Damaged(e.Sequence, "it is of no kind that is known here");
+        if (e.Manifest is not (Changes or Whole)) throw Damaged(e.Sequence, "its format is unknown to this release");
         if (!from.IsSealed(new(stream, e.Sequence, e.Manifest))) throw Damaged(e.Sequence, "it does not match its checksum");
         return changes;
     }

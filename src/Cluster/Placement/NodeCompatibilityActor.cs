@@ -108,7 +108,7 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
         if (!_told.TryGetValue(address, out string? text) || !_members.TryGetValue(address, out var member) || _own!.DifferenceFrom(text) is not { } difference)
             return;
         if (member.IsOlderThan(_cluster.SelfMember)) Stop($"this node cannot run with {address}, a member of the cluster: {difference}");
-        else _log.Error("{0} is to stop, since it cannot run with this node: {1}", address, difference);
+        else _log.Error("{0} must stop, since it cannot run with this node: {1}", address, difference);
     }
 
     private void Stop(string why)

@@ -69,7 +69,7 @@ internal static class ClusterConfiguration
                 $"akka.remote.dot-netty.tcp.enable-ssl: TLS between nodes is configured by {ClusterTlsSettings.Section} (certificate, key, ca), and not here");
         }
         if (!all.GetStringList("akka.remote.enabled-transports", [Section]).SequenceEqual([Section], StringComparer.Ordinal))
-            throw new ConfigurationException($"akka.remote.enabled-transports: nodes talk by {Section} alone");
+            throw new ConfigurationException($"akka.remote.enabled-transports: nodes support only {Section}");
     }
 
     private static void RefuseSeedsOfAnotherScheme(Config all, string scheme)
@@ -92,7 +92,7 @@ internal static class ClusterConfiguration
         ConfigurationFactory.FromResource("Hhs.Cluster.cluster.conf", typeof(ClusterConfiguration).Assembly)
             .WithFallback(ClusterSharding.DefaultConfig()).WithFallback(ClusterSingleton.DefaultConfig()).WithFallback(DistributedPubSub.DefaultConfig());
 
-    private const string Make = "make its configuration by ClusterNode.Configure";
+    private const string Make = "build its configuration with ClusterNode.Configure";
     private const string Section = "akka.remote.dot-netty.tcp";
 
     private static readonly string Transport =

@@ -84,7 +84,7 @@ internal sealed class NodeCertificate
         string who = $"its certificate ({OnOneLine(Reject.Excerpt(certificate.Subject))}, serial {certificate.SerialNumber})";
         if (status.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid))
             return $"{who} has expired or is not valid yet ({certificate.NotBefore:u} to {certificate.NotAfter:u}), or a clock is wrong";
-        if (errors != SslPolicyErrors.None) return $"{who} is not one of our authorities for this use: {Describe(status)}";
+        if (errors != SslPolicyErrors.None) return $"{who} was not issued for this use by a trusted authority: {Describe(status)}";
         if (_tls.Revoked.Contains(ClusterTlsSettings.SignificantDigits(certificate.SerialNumber)))
             return $"{who} is revoked by {ClusterTlsSettings.Section}.revoked";
         return HasAName(certificate) ? null : $"{who} has none of the names of {ClusterTlsSettings.Section}.names";
@@ -106,11 +106,11 @@ internal sealed class NodeCertificate
         {
             throw new ConfigurationException(
                 $"{ClusterTlsSettings.Section}.ca: {_tls.Ca} holds {authority.Subject}, which is not an authority (basicConstraints CA:TRUE): "
-                + $"a node's certificate stands in {ClusterTlsSettings.Section}.certificate");
+                + $"a node's certificate belongs in {ClusterTlsSettings.Section}.certificate");
         }
         X509Certificate2[] roots = [.. authorities.Where(a => a.SubjectName.RawData.AsSpan().SequenceEqual(a.IssuerName.RawData))];
         if (roots.Length == 0)
-            throw new ConfigurationException($"{ClusterTlsSettings.Section}.ca: {_tls.Ca} has authorities between, and no root that has signed itself");
+            throw new ConfigurationException($"{ClusterTlsSettings.Section}.ca: {_tls.Ca} has only intermediate authorities, and no self-signed root");
 
         var shown = Import(_tls.Certificate, "certificate");
         var own = OwnCertificate();

@@ -129,7 +129,7 @@ internal sealed class TlsTransport : Transport
             catch (SocketException failure)
             {
                 // For example, the process may have run out of file descriptors.
-                _log.Warning("No connection could be taken: {0}", failure.Message);
+                _log.Warning("Could not accept a connection: {0}", failure.Message);
                 await Task.Delay(AfterTrouble, CancellationToken.None).ConfigureAwait(false);
                 continue;
             }
@@ -161,8 +161,8 @@ internal sealed class TlsTransport : Transport
         {
             socket.Dispose();
             if (_stopping.IsCancellationRequested) return;
-            string cause = failure is OperationCanceledException ? "it said nothing in time" : $"it does not speak TLS as we do: {failure.Message}";
-            _refusals.Say(from ?? "somebody", refusal ?? cause);
+            string cause = failure is OperationCanceledException ? "the TLS handshake timed out" : $"the TLS handshake failed: {failure.Message}";
+            _refusals.Say(from ?? "an unknown address", refusal ?? cause);
         }
         finally
         {

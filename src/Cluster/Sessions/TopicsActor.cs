@@ -106,7 +106,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         Receive<Stored>(OnStored);
         Receive<Status.Failure>(failure =>
         {
-            Context.GetLogger().Warning(failure.Cause, "The store did not say what it has");   // The next poll tries again.
+            Context.GetLogger().Warning(failure.Cause, "Could not list the objects in the store");   // The next poll tries again.
             OnLooked();
         });
         Receive<SubscribeAck>(_ => { });

@@ -82,7 +82,7 @@ namespace Hhs.Cluster.Wire;
         {
             from.Seek(0, SeekOrigin.End);
             return Refusal(RejectCode.Unsupported, failure.GetBaseException() is EvilDeserializationException { BadTypeString: var type }
-                ? $"'{type}' is not of a type that nodes read (hhs.cluster.allowed-assemblies)" : failure.GetBaseException().Message);
+                ? $"'{type}' is not an allowed type (hhs.cluster.allowed-assemblies)" : failure.GetBaseException().Message);
         }
     }
 
@@ -164,10 +164,10 @@ namespace Hhs.Cluster.Wire;
         public string TypeId => typeId;
 
         public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) =>
-            new(RejectCode.Unsupported, $"of the type '{TypeId}' only the name is known here");
+            new(RejectCode.Unsupported, $"this node knows the type '{TypeId}' only by name");
 
         public ReplicatedObject Open(ObjectScope scope, Literal.Map create) =>
-            throw new NotSupportedException($"of the type '{TypeId}' only the name is known here");
+            throw new NotSupportedException($"this node knows the type '{TypeId}' only by name");
     }
 
     private sealed class Snapshot(SpaceMember[] members, object?[] values, Position version, int openCount)

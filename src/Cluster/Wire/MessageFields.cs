@@ -29,7 +29,7 @@ internal static class MessageFields
     public static List<T> List<T>(this BinaryReader from, Func<T> read)
     {
         int count = from.Read7BitEncodedInt();
-        if (count < 0) throw new InvalidDataException($"{count} are announced");
+        if (count < 0) throw new InvalidDataException($"a list has the negative length {count}");
         var all = new List<T>();
         for (int i = 0; i < count; i++) all.Add(read());
         return all;
@@ -42,6 +42,6 @@ internal static class MessageFields
     public static T Known<T>(this BinaryReader _, int number) where T : struct, Enum
     {
         var value = (T)Enum.ToObject(typeof(T), number);
-        return Enum.IsDefined(value) ? value : throw new InvalidDataException($"{number} is no {typeof(T).Name}");
+        return Enum.IsDefined(value) ? value : throw new InvalidDataException($"{number} is not a valid {typeof(T).Name}");
     }
 }

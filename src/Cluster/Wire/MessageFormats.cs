@@ -46,7 +46,7 @@ internal sealed class MessageFormats(params MessageFormat[] formats)
     private MessageFormat Of(object message) =>
         _byType.TryGetValue(message.GetType(), out var format)
             ? format
-            : throw new ArgumentException($"{message.GetType()} is not said between nodes", nameof(message));
+            : throw new ArgumentException($"{message.GetType()} is not a message between nodes", nameof(message));
 }
 
 /// <summary>Format of one message type: its manifest, and the functions that write and read it.</summary>

@@ -93,11 +93,11 @@ internal static class NodeMessageFormats
 
     private static RuleSet? RulesNamed(string name) =>
         name.Length == 0 || name == RuleSet.Ours.Name ? null
-        : RuleSet.Find(name) ?? throw new InvalidDataException($"the rules of the original at {Reject.Excerpt(name)} are not known here");
+        : RuleSet.Find(name) ?? throw new InvalidDataException($"the TypeScript rule set {Reject.Excerpt(name)} is unknown to this node");
 
     private static Literal.Map Map(byte[] json)
     {
         if (!LiteralReader.TryRead(json, json.Length, out var literal, out var why)) throw new InvalidDataException(why.ToString());
-        return literal as Literal.Map ?? throw new InvalidDataException("a create payload is a map");
+        return literal as Literal.Map ?? throw new InvalidDataException("a create payload must be a map");
     }
 }

@@ -63,7 +63,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     {
         var head = await lines.NextAsync(cancel).ConfigureAwait(false) as Literal.Map;
         if (head?[ArchiveExport.Head] is not Literal.Number { Value: var version }) throw lines.Damaged("this is not the start of an hhs archive");
-        if (version > ArchiveExport.Version) throw new InvalidDataException("the archive is of a later release: install that");
+        if (version > ArchiveExport.Version) throw new InvalidDataException("the archive was written by a later release: install a newer release");
         while (true)
         {
             var line = await lines.NextAsync(cancel).ConfigureAwait(false) as Literal.Map ?? throw CutOff();

@@ -23,7 +23,7 @@ internal sealed class ArchiveLines(Stream stream)
             int length = _buffer.AsSpan(_start + looked, _end - _start - looked).IndexOf((byte)'\n');
             if (length >= 0) return Read(looked + length);
             looked = _end - _start;
-            if (looked > BytesMax) throw Damaged("it is longer than any that is written");
+            if (looked > BytesMax) throw Damaged("it is longer than a valid line can be");
             MakeRoom();
             int count = await FillAsync(cancel).ConfigureAwait(false);
             if (count == 0) return looked == 0 ? null : throw Damaged("the file ends in the middle of it");

@@ -27,7 +27,7 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
             ? new(row, Of(rows.Items.ToArray()))
             : throw new HhsException(new(
                 RejectCode.InvalidOperation,
-                $"a {ObjectFiles.KindOf(source)} makes no file: a map, a set, a log, a list or a text does")),
+                $"a {ObjectFiles.KindOf(source)} cannot be exported: only a map, a set, a log, a list or a text can")),
     };
 
     private static Func<IAsyncEnumerable<Literal>> Of(IEnumerable<Literal> rows) => rows.ToAsyncEnumerable;

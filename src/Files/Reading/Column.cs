@@ -164,7 +164,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     {
         if (Rounded is var (roundedLine, rounded))
             return $"'{name}' has {rounded} in line {roundedLine}, which is taken as text: a spreadsheet may have cut digits off";
-        if (_noNumber is var (wordLine, word)) return $"'{name}' has '{word}' in line {wordLine}, which is no number";
+        if (_noNumber is var (wordLine, word)) return $"'{name}' has '{word}' in line {wordLine}, which is not a number";
         return _otherUnit is var (line, text)
             ? $"'{name}' has more than one unit: line {line} has '{text}', and lines before it have {Reject.Excerpt(_unit!)}" : null;
     }
@@ -196,7 +196,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         if (Version is var (zeroLine, zero)) return $"a number would lose the last zero of {zero} in line {zeroLine}";
         if (_dates.OtherCalendar is var (yearLine, year)) return $"{year} in line {yearLine} can be a date of the Buddhist or a Hijri calendar";
         if (_dates.Period is var (periodLine, period)) return $"{period} in line {periodLine} can have two times, or a time zone";
-        string dates = Has(CellText.Kind.Date) ? ", as long as nobody says how dates are written" : "";
+        string dates = Has(CellText.Kind.Date) ? ", unless you specify the order of day and month" : "";
         if (Code is var (codeLine, code)) return $"{code} in line {codeLine} can be a code{dates}";
         return HasValues && _firstDate is var (firstLine, first) ? $"line {firstLine} has the date {first}, and other lines have none" : null;
     }

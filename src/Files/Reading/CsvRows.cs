@@ -16,7 +16,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
     {
         get
         {
-            if (HasBackslashes) yield return "a backslash before a quote or another backslash is left out, as MySQL and others mean it";
+            if (HasBackslashes) yield return "a backslash before a quote or another backslash is read as an escape, as in MySQL";
             if (_behindQuote is { } line) yield return $"line {line} has text behind a closing quote: a quote may be missing, or should be doubled";
         }
     }
@@ -32,7 +32,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         bool isNamed = first is ['s' or 'S', 'e' or 'E', 'p' or 'P', '=', _, .. var after] && after is ([] or ['\r' or '\n']);
         char? named = isNamed && CanSeparate(first[4]) ? first[4] : null;
         if (asked is { } other && !CanSeparate(other))
-            throw new ImportException($"'{other}' cannot stand between cells", nameof(ImportOptions.Separator), "a character of ASCII that is no quote");
+            throw new ImportException($"'{other}' cannot be a separator", nameof(ImportOptions.Separator), "an ASCII character other than a quote");
         int skip = named is null ? 0 : 1;
         if (BackslashQuotes.AreIn(file))
         {

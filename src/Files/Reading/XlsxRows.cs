@@ -95,7 +95,7 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
         }
         catch (Exception failure) when (IsOfDamage(failure))
         {
-            throw new ImportException($"it is no workbook that can be read ({failure.Message.TrimEnd('.')}): save it again as .xlsx or .csv");
+            throw new ImportException($"it is not a readable workbook ({failure.Message.TrimEnd('.')}): save it again as .xlsx or .csv");
         }
     }
 

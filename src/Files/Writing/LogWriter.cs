@@ -130,7 +130,7 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
     /// <inheritdoc/>
     /// <remarks>Duplicates need a warning, because files such as bank statements often overlap, and a record cannot be removed from a log.</remarks>
     protected override string? Doubt => _twice == 0 ? null : string.Create(
-        CultureInfo.InvariantCulture, $"the log has {_twice} of these rows by an import with another name, too: files that overlap need one name");
+        CultureInfo.InvariantCulture, $"an import with another name already added {_twice} of these rows: import overlapping files under one name");
 
     private ulong Next(Literal value)
     {

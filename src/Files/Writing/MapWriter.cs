@@ -126,7 +126,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         foreach (var item in _items.Values) foreach (var (name, _) in item.Properties.Entries) _names.Add(name);
         var fields = _items.Count > 0 ? [] : await new RecordHandle(record).FieldsAsync(cancel: cancel).ConfigureAwait(false);
         if (fields.Any(field => StoredItem.Of(field.Name).Key is null))
-            throw new ImportException("the record has fields of its own, and is no map: import into another object");
+            throw new ImportException("the target is a record with its own fields, not a map: import into another object");
         _isEmpty = fields.Count == 0 && !await record.AskAsync<bool>(new MapMessages.HadItems(), null, cancel).ConfigureAwait(false);
     }
 
@@ -210,7 +210,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     {
         (key, properties, why) = ("", [], row.Problem ?? "");
         if (row.Problem is not null) return false;
-        why = "it is no map of names and values";
+        why = "it is not a map of names and values";
         if (row.Fields is null) return false;
         key = KeyIn(row);
         if (IsRounded(key, row))

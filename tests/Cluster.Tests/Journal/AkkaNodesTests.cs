@@ -59,7 +59,7 @@ public sealed class AkkaNodesTests : IDisposable
     public void A_file_is_no_store_for_a_cluster()
     {
         var settings = Settings with { Identity = SecretKey.Generate(SystemRandom.Instance) };
-        Assert.Contains("one process's alone", Assert.Throws<ConfigurationException>(() => ClusterNode.Join(settings)).Message, StringComparison.Ordinal);
+        Assert.Contains("by only one process", Assert.Throws<ConfigurationException>(() => ClusterNode.Join(settings)).Message, StringComparison.Ordinal);
     }
 
     private sealed class Asker : ReceiveActor

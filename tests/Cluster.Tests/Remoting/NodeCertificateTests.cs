@@ -24,10 +24,10 @@ public sealed class NodeCertificateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("another authority", "is not one of our authorities")]
+    [InlineData("another authority", "was not issued for this use by a trusted authority")]
     [InlineData("expired", "has expired")]
     [InlineData("not yet valid", "is not valid yet")]
-    [InlineData("for one end only", "is not one of our authorities for this use")]
+    [InlineData("for one end only", "was not issued for this use by a trusted authority")]
     [InlineData("revoked", "is revoked")]
     [InlineData("another name", "has none of the names")]
     [InlineData("no certificate", "shows no certificate")]
@@ -73,9 +73,9 @@ public sealed class NodeCertificateTests : IDisposable
         Refused(good with { Ca = "nowhere.pem" }, "hhs.cluster.tls.ca: nowhere.pem cannot be read");
         Refused(good with { Ca = good.Key }, "has no certificate in PEM");
         Refused(good with { Ca = good.Certificate }, "which is not an authority");
-        Refused(good with { Ca = _others.Ca }, "is not one of our authorities");
+        Refused(good with { Ca = _others.Ca }, "was not issued for this use by a trusted authority");
         Refused(_ours.For("old", days: (-30, -1)), "has expired");
-        Refused(_ours.For("server", uses: [ForServers]), "is not one of our authorities for this use");
+        Refused(_ours.For("server", uses: [ForServers]), "was not issued for this use by a trusted authority");
         Refused(good with { Names = ["other.hhs.example"] }, "has none of the names");
         Refused(_ours.For("stolen", serial: 0x2A) with { Revoked = new HashSet<string> { "2A" } }, "is revoked");
         Assert.True(new NodeCertificate(good).NotAfter > DateTimeOffset.UtcNow.AddDays(90));

@@ -37,8 +37,9 @@ public sealed class TlsTests : IDisposable
 
         var log = new LogProbe(cluster[0].System);
         // A node whose certificate is of another authority, and one that speaks plain akka.tcp, ask to join.
-        await AskToJoinAsync(Certificates.Hocon(_others.For("theirs")), address, log, "its certificate (CN=theirs, serial 07) is not one of our authorities");
-        await AskToJoinAsync("", address.WithProtocol("akka.tcp"), log, "it does not speak TLS");
+        await AskToJoinAsync(Certificates.Hocon(_others.For("theirs")), address, log,
+            "its certificate (CN=theirs, serial 07) was not issued for this use by a trusted authority");
+        await AskToJoinAsync("", address.WithProtocol("akka.tcp"), log, "the TLS handshake failed");
         // Strangers of the network.
         await KnockAsync(address, new() { TargetHost = "node", ClientCertificates = [Certificates.Load(_ours.For("old", days: (-30, -1)))] });
         await log.Says("is not let in: its certificate (CN=old, serial 07) has expired");
@@ -71,7 +72,7 @@ public sealed class TlsTests : IDisposable
                 await stream.ReadExactlyAsync(new byte[1], TestContext.Current.CancellationToken);
             });
         }
-        await log.Says("is not one of our authorities");
+        await log.Says("was not issued for this use by a trusted authority");
         var set = await cluster[0].CreateSetAsync(new SetOptions { Seed = "still here" });
         await set.AddAsync("yes");
         Assert.False(cluster[0].System.WhenTerminated.IsCompleted);

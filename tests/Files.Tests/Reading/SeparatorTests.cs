@@ -22,7 +22,7 @@ public sealed class SeparatorTests
     {
         for (char mark = '\0'; mark < 0x100; mark++)
         {
-            if (!CanBe(mark)) Assert.Equal(($"'{mark}' cannot stand between cells", nameof(ImportOptions.Separator)), Refused(File("id;name\n1;Ann\n"), new() { Separator = mark }));
+            if (!CanBe(mark)) Assert.Equal(($"'{mark}' cannot be a separator", nameof(ImportOptions.Separator)), Refused(File("id;name\n1;Ann\n"), new() { Separator = mark }));
         }
     }
 

@@ -202,7 +202,7 @@ public sealed class TableTests
     public void Short_dates_alone_are_told_with_what_decides()
     {
         const string Payments = "id;date\n1;30.11.26\n2;28.11.26\n";
-        Assert.EndsWith("can be a code, as long as nobody says how dates are written", File(Payments).Look(new(), null, CancellationToken.None).Notes[0], StringComparison.Ordinal);
+        Assert.EndsWith("can be a code, unless you specify the order of day and month", File(Payments).Look(new(), null, CancellationToken.None).Notes[0], StringComparison.Ordinal);
         Assert.Contains("2026-11-30", Rows(Payments, new() { Dates = DateOrder.DayFirst })[0], StringComparison.Ordinal);
     }
 
@@ -214,7 +214,7 @@ public sealed class TableTests
         var source = File(Prices).Look(new() { Number = ["Price"] }, null, CancellationToken.None);
         Literal?[] amounts = [4.5, 1299, -3, -2, "free", null, 8];
         Assert.Equal(amounts, source.Rows().Select(row => row.Fields!.Single(field => field.Key == "price").Value));
-        Assert.Equal(["'price' has 'free' in line 6, which is no number"], source.Notes);
+        Assert.Equal(["'price' has 'free' in line 6, which is not a number"], source.Notes);
     }
 
     [Theory]

@@ -157,7 +157,7 @@ public sealed class ImportTests : Scratch
         var log = await Node.CreateLogAsync();
         Assert.Empty((await log.Object.ImportAsync(november)).Notes);
         var doubted = await log.Object.ImportAsync(december, new() { DryRun = true });
-        Assert.Equal((2, "the log has 1 of these rows by an import with another name, too: files that overlap need one name"), (doubted.Added, doubted.Notes.Single()));
+        Assert.Equal((2, "an import with another name already added 1 of these rows: import overlapping files under one name"), (doubted.Added, doubted.Notes.Single()));
         Assert.Equal(1, await log.Object.ImportAsync(december, new() { Name = "nov.csv" }) is { Notes.Count: 0 } taken ? taken.Added : 0);
     }
 
@@ -226,7 +226,7 @@ public sealed class ImportTests : Scratch
         var counter = await Node.CreateCounterAsync();
         Assert.Contains("a map, a set or a log", (await Assert.ThrowsAsync<HhsException>(() => counter.Object.ImportAsync(Write("a.csv", "a,b\n1,2\n")))).Message, StringComparison.Ordinal);
         var page = await Node.CreateRecordAsync(Literal.Map.Of(("title", "Home")));
-        Assert.Contains("is no map", (await Assert.ThrowsAsync<ImportException>(() => page.Object.ImportAsync(Write("a.csv", "id,b\n1,2\n")))).Message, StringComparison.Ordinal);
+        Assert.Contains("not a map", (await Assert.ThrowsAsync<ImportException>(() => page.Object.ImportAsync(Write("a.csv", "id,b\n1,2\n")))).Message, StringComparison.Ordinal);
     }
 
     private sealed class Reached(int row, Action then) : IProgress<int>
