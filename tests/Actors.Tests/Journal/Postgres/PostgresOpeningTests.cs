@@ -77,6 +77,7 @@ public sealed class PostgresOpeningTests(SharedPostgres shared)
     [InlineData("Database=hhs", "hhs")]
     [InlineData("Host=db;Nonsense=1", "hhs")]
     [InlineData("Host=db", "Hhs")]
+    [InlineData("Host=127.0.0.1;Port=1", "hhs\n")]
     [InlineData("Host=db", "hhs; DROP SCHEMA public")]
     public void Settings_that_make_no_sense_are_a_callers_mistake(string connectionString, string schema) =>
         Assert.Throws<ArgumentException>(() => PostgresJournal.Open(new() { ConnectionString = connectionString, Schema = schema }));

@@ -134,6 +134,17 @@ public sealed class TrackerClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_snapshot_with_a_wrong_header_is_closed_after_reading()
+    {
+        string data = Directory.CreateTempSubdirectory("hhs-tracker").FullName, file = Path.Combine(data, TrackerStore.Name);
+        File.WriteAllLines(file, ["something", "else"]);
+        using (var store = new TrackerStore(data)) Assert.Empty(store.Load(TimeSpan.Zero, DateTimeOffset.UnixEpoch, out _));
+
+        File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();   // throws while another stream has the file
+        Directory.Delete(data, recursive: true);
+    }
+
+    [Fact]
     public async Task A_client_outlives_its_tracker_and_announces_to_the_next()
     {
         var identity = SecretKey.Generate(SystemRandom.Instance);
